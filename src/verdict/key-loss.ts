@@ -133,10 +133,15 @@ const whenEach = (losses: readonly KeyLoss[], deed: string, facts: Facts): strin
   return list([...nodes].map(([when, names], index) => `${list(names)}${index === 0 ? ` ${deed}` : ''} ${when}`));
 };
 
+/** The most likely first. Failed attempts happen all the time. */
+const DEEDS: readonly Suspect['deed'][] = ['released the lock', 'tried to release the lock', 'undid a failed attempt'];
+
 const culprits = (gone: readonly KeyLoss[]): string => {
   const suspects = gone.flatMap(({ suspects: some }) => some);
-  const [first] = suspects;
-  if (!first) return 'No fault removed it, and no contender says that it did.';
-  const names = [...new Set(suspects.flatMap(({ who, deed }) => (deed === first.deed ? who : [])))].toSorted();
-  return `${list(names)} ${first.deed} at that time, and may have deleted it.`;
+  const [first, ...others] = DEEDS.flatMap((deed) => {
+    const names = new Set(suspects.flatMap((suspect) => (suspect.deed === deed ? suspect.who : [])));
+    return names.size > 0 ? `${list([...names].toSorted())} ${deed}` : [];
+  });
+  if (first === undefined) return 'No fault removed it, and no contender says that it did.';
+  return [`${first} at that time, and may have deleted it.`, ...others.map((other) => `${other} then, too.`)].join(' ');
 };

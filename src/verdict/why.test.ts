@@ -229,6 +229,17 @@ describe('two holders with a majority each', () => {
     );
   });
 
+  it('a key disappeared during both a failed attempt and a late release', async () => {
+    const story = held();
+    const release = story.invoke('c4', 'release');
+    const answers = FIVE.map((node) => ({ node, said: 'refused', at: story.now }) as const);
+    story.line('c3', { type: 'fail', op: story.invoke('c3', 'acquire'), f: 'acquire', key: KEY, reason: '0 of 5', answers });
+    story.line('c4', { type: 'ok', op: release, f: 'release', key: KEY });
+    expect(await taken(story)).toContain(
+      'c4 released the lock at that time, and may have deleted it. c3 undid a failed attempt then, too.',
+    );
+  });
+
   it('a key disappeared, and one who does not tell whose it was has released', async () => {
     const story = held();
     const op = story.invoke('c3', 'release', { token: 'c3' });
