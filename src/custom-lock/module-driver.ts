@@ -57,7 +57,12 @@ export class ModuleDriver implements LockDriver {
   constructor(lock: OwnLock, key: string) {
     this.#lock = lock;
     this.#key = key;
-    if (lock.extend) this.extend = async () => void (await lock.extend?.(this.#grant));
+    if (lock.extend)
+      this.extend = async () => {
+        const answer = await lock.extend?.(this.#grant);
+        // Many libraries return nothing on success. A script that compares the token answers 0.
+        if (answer === false || answer === 0) throw new Error(`extend returned ${answer}`);
+      };
   }
 
   get traits(): LockDriver['traits'] {

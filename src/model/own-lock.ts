@@ -33,7 +33,7 @@ export interface OwnLock<Grant = unknown> {
   /** One attempt. What it returns is the grant; nothing or an error means that the lock was not given. */
   acquire(key: string): Promise<Grant> | Grant;
   release(grant: Grant): Promise<unknown> | unknown;
-  /** Makes the lease last the whole ttl from now on. */
+  /** Makes the lease last the whole ttl from now on. An error, `false` or `0` means that the lock is lost. */
   extend?(grant: Grant): Promise<unknown> | unknown;
   tell?(grant: Grant): GrantDetails;
   /** Closes its connections. */
