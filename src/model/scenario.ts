@@ -126,6 +126,8 @@ export type Step = {
   readonly detain?: Detain;
   /** How long to wait for the trigger and, again, for the proof. Default 10 s. */
   readonly limit?: Millis;
+  /** The step begins after so long even if its trigger has not come. For events that depend on the lock, such as the next holder's `enter`. */
+  readonly atLatest?: Millis;
   /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */
   readonly leftOut?: string;
   /** Where the trigger does not come because the lock refuses everybody, the story goes on without a holder. */

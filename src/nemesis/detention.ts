@@ -55,15 +55,26 @@ export class Detention {
   }
 
   /** Closes the exit gates of all contenders that can trigger the step. */
-  async prepare({ when, detain }: Step): Promise<void> {
+  async prepare(step: Step): Promise<void> {
+    const { when, detain } = step;
     if (!detain || when.on !== 'event') return; // only an event names the contender to detain
-    const candidates = when.by === undefined ? this.#options.contenders.alive : [when.by];
+    const candidates = this.#candidatesOf(step);
     const holders = when.type === 'enter' ? candidates.filter((name) => this.#holders.has(name)) : [];
     this.#previousHolders = { names: new Set(holders), atMost: detain.atMost };
     await this.#close(
       candidates.filter((name) => !holders.includes(name)),
       detain.atMost,
     );
+  }
+
+  /** Opens the gates that `prepare` has closed: the step goes on without its event. */
+  cancel(step: Step): Promise<void> {
+    return this.#open(this.#candidatesOf(step));
+  }
+
+  #candidatesOf({ when, detain }: Step): readonly string[] {
+    if (!detain || when.on !== 'event') return [];
+    return when.by === undefined ? this.#options.contenders.alive : [when.by];
   }
 
   /** Call when the step was triggered or missed: from then on no more exit gates close for it. */

@@ -28,6 +28,23 @@ describe('a trigger', () => {
     expect(story().slice(0, 3)).toEqual(['let triggered', 'c1 enter', 'in triggered']);
   });
 
+  it('with `atLatest` lets the step go on without its event, and detains nobody', async () => {
+    play = new Play({ waiting: ['c2'] });
+    const whole = await play.tell(
+      3_000,
+      {
+        name: 'late',
+        when: { ...entered, by: 'c2' },
+        detain: { gate: 'exit', until: 'done', atMost: 100_000 },
+        atLatest: 500,
+        let: ['c2'],
+      },
+      { name: 'next', when: { on: 'event', type: 'exit', by: 'c2' }, let: [] },
+    );
+    expect(whole).toBe(true);
+    expect(story().filter((line) => /late|next/.test(line))).toEqual(['late triggered', 'next triggered']);
+  });
+
   it('that never fires ends the story, and releases the contenders behind closed gates', async () => {
     play = new Play();
     const whole = await play.tell(

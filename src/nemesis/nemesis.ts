@@ -149,10 +149,10 @@ export class Nemesis {
       ttl: story.workload.ttl,
       atGate: this.#acquireGates.waiting,
     };
-    const trigger = await unlessLate(waitFor(step.when, limit, context), 'missed', signal);
+    const trigger = await unlessLate(waitFor(step.when, step.atLatest ?? limit, context), 'missed', signal);
     this.#detention.disarm();
     const isRefused = trigger === 'missed' && step.refusable === true && this.#refusals >= REFUSALS;
-    if (trigger === 'missed' && !isRefused) {
+    if (trigger === 'missed' && !isRefused && step.atLatest === undefined) {
       log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${limit} ms`);
       if (step.leftOut !== undefined) throw new UsageError(step.leftOut);
       return false;
@@ -161,6 +161,9 @@ export class Nemesis {
     if (isRefused) {
       log.milestone(step.name, 'refused', `the lock refused everybody ${this.#refusals} times`);
       await this.#detention.releaseAll();
+    } else if (trigger === 'missed') {
+      log.milestone(step.name, 'triggered', `${step.atLatest} ms had passed`);
+      await this.#detention.cancel(step);
     } else log.milestone(step.name, 'triggered', event ? `${event.writer} ${event.type}` : 'its moment had come');
     if (event) {
       this.#triggeredBy = processOf(event.writer);

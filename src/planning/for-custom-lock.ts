@@ -44,6 +44,7 @@ const withLease = (story: Story, ttl: Millis, delay: Millis): Story => {
     (step): Step => ({
       ...step,
       limit: longer(step.limit ?? DEFAULT_LIMIT),
+      ...(step.atLatest !== undefined && { atLatest: longer(step.atLatest) }),
       ...(step.detain && { detain: { ...step.detain, atMost: Math.round(step.detain.atMost * ratio) + extraDetention } }),
     }),
   );
@@ -137,7 +138,8 @@ const customLockExpectation = ({ workload, expect }: Story): Expectation => {
 export const withNewcomer = (story: Story): Story => {
   const { steps, workload } = story;
   const at = steps.findIndex((step) => 'await' in step && step.await === 'promotion') + 1;
-  if (at === 0) return story;
+  // A story that was shrunk from a run has its newcomer already.
+  if (at === 0 || steps.some((step) => step.name === 'newcomer')) return story;
   const name = `c${workload.contenders + 1}`;
   const newcomer: Step = { name: 'newcomer', when: { on: 'previous' }, let: [name] };
   return {

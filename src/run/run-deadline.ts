@@ -13,7 +13,7 @@ const longestStep = (step: Step, ttl: Millis): Millis => {
   const plus = when.on === 'previous' ? inMillis(when.plus ?? 0, ttl) : 0;
   const triggerDelay = when.on === 'time' ? when.at : when.on === 'chance' ? when.between[1] : plus;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
-  return 2 * limit + triggerDelay + faultTime;
+  return (step.atLatest ?? limit) + limit + triggerDelay + faultTime;
 };
 
 export const deadlineOf = ({ steps, recovery, workload: { ttl } }: Story): Millis =>

@@ -149,6 +149,7 @@ const formOf = ({ fault, lock }: OpenForms) => {
         .describe('The moment. Default: when somebody has got the lock; of later steps, when the step before is proved.'),
       detain: detain.optional().describe('Keeps the holder in the critical section.'),
       limit: millis.optional().describe('Milliseconds to wait for the moment, and again for the proof. Default: 10000.'),
+      atLatest: millis.optional().describe('The step begins after so many milliseconds, even if its event has not come.'),
       leftOut: z.string().optional().describe('The reason to leave the scenario out if the moment does not come.'),
       refusable: z.literal(true).optional().describe('If the lock refuses everybody, the story goes on without a holder.'),
       inject: fault.optional().describe('Breaks something.'),

@@ -113,7 +113,7 @@ const detainInWords = ({ until, atMost }: Detain): string => {
 };
 
 export const stepInWords = (step: Step): string =>
-  `${step.name}: ${momentInWords(step.when)}: ${actionInWords(step)}${step.detain ? detainInWords(step.detain) : ''}`;
+  `${step.name}: ${momentInWords(step.when)}${step.atLatest === undefined ? '' : `, or after ${timeInWords(step.atLatest)}`}: ${actionInWords(step)}${step.detain ? detainInWords(step.detain) : ''}`;
 
 export const randomInWords = ({ faults, times, every, for: length }: RandomFaults): string =>
   `${plural(times, 'time')}, ${rangeInWords(every)} apart, for ${rangeInWords(length)}, one drawn from the seed of: ${faults.map(faultInWords).join(', ')}`;
