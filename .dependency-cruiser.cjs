@@ -18,7 +18,7 @@ const LEVELS = {
     ['cli'],
   ],
   'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['terminal', 'formats', 'html']],
-  'src/cli': [['external-servers', 'stored-runs', 'hunt', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline'], ['run', 'watch'], ['commands']],
+  'src/cli': [['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline'], ['run', 'watch'], ['hunt'], ['commands']],
 };
 
 const levelRules = Object.entries(LEVELS).flatMap(([parent, levels]) => {

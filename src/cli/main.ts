@@ -9,7 +9,7 @@ import { addCleanCommand } from './commands/clean-command.ts';
 import { addCompletionCommand } from './commands/completion-command.ts';
 import { addDiffCommand } from './commands/diff-command.ts';
 import { addDownCommand } from './commands/down-command.ts';
-import { addHuntCommands } from './commands/hunt-command.ts';
+import { addHuntCommand } from './commands/hunt-command.ts';
 import { addImagesCommand } from './commands/images-command.ts';
 import { addInitCommand } from './commands/init-command.ts';
 import { addListCommand } from './commands/list-command.ts';
@@ -17,6 +17,7 @@ import { addMergeCommand } from './commands/merge-command.ts';
 import { addReportCommand } from './commands/report-command.ts';
 import { addRunCommand, splitProgram } from './commands/run-command.ts';
 import { addSetupCommand } from './commands/setup-command.ts';
+import { addShrinkCommand } from './commands/shrink-command.ts';
 import { addUpCommand } from './commands/up-command.ts';
 import { say, surviveClosedOutput } from './output/output.ts';
 
@@ -28,12 +29,13 @@ export const main = async (typed: readonly string[], scenarios: readonly Scenari
     .description('Is your distributed lock safe? Chaos tests for locks on real servers.')
     .version(packageVersion())
     .exitOverride();
-  addRunCommand(program, scenarios, command);
+  const run = addRunCommand(program, scenarios, command);
   addCheckCommand(program);
   addReportCommand(program);
   addMergeCommand(program, scenarios);
   addDiffCommand(program);
-  addHuntCommands(program, command);
+  addHuntCommand(program, run, scenarios, command);
+  addShrinkCommand(program, run, scenarios);
   addInitCommand(program);
   addListCommand(program, scenarios);
   addSetupCommand(program);

@@ -5,6 +5,7 @@ import type { Shard } from '../model/shard.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Keep } from '../run/execute.ts';
+import { isServerCommand } from '../servers/other/server-command.ts';
 import { INFRA_CHOICES } from '../testbed/choose-mode.ts';
 import type { Deployment } from '../testbed/deployment.ts';
 
@@ -54,6 +55,19 @@ export interface RunFlags {
 
 /** Where neither the command line nor anything else says otherwise. */
 export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies RunFlags;
+
+/** `--server` names external servers, or commands that start some here. @throws UsageError if others are to be started */
+const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
+  if (server.some(isServerCommand)) return infra === 'auto' ? 'local' : infra;
+  if (infra === 'auto' || infra === 'external') return 'external';
+  throw new UsageError(`--server names servers that run already, and --infra ${infra} starts others`, { hint: 'Leave out one of them.' });
+};
+
+export const withDefaults = (flags: Partial<RunFlags>): RunFlags => ({
+  ...DEFAULTS,
+  ...flags,
+  ...(flags.server && { infra: infraOfServers(flags) }),
+});
 
 export const ALL = 'all';
 

@@ -1,70 +1,130 @@
-/** Smaller versions of a story, the most promising first. A fault goes with its healing. */
-import type { Extension, Role, Step, Story, Workload } from '../model/scenario.ts';
+/** Smaller versions of a story, the most promising first. What belongs together goes together: a fault with its healing, a contender with its gates. */
+import { faultsOf, type Role, type Step, type Story } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 
-export function* reductionsOf(story: Story): Generator<Story> {
-  const faults = story.steps.flatMap((step) => ('inject' in step ? [step.name] : []));
+export interface Reduction {
+  /** The same change of another story has the same name. */
+  readonly name: string;
+  readonly story: Story;
+}
+
+export const reductionsOf = (story: Story): Reduction[] => {
+  const seen = new Set([JSON.stringify(story)]);
+  return [...fewerSteps(story), ...fewerContenders(story), ...simplerRoles(story), ...simplerSteps(story)].filter((reduction) => {
+    const text = JSON.stringify(reduction.story);
+    return !seen.has(text) && seen.add(text);
+  });
+};
+
+const isGate = (step: Step): boolean => 'let' in step || 'keep' in step;
+
+function* fewerSteps(story: Story): Generator<Reduction> {
+  const { steps } = story;
+  const without = (name: string, removed: readonly Step[]): Reduction => ({ name: `without ${name}`, story: withoutSteps(story, removed) });
+  const faults = steps.filter((step) => 'inject' in step);
+  yield without('any step', steps);
   for (let size = Math.ceil(faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
-    for (let from = 0; from < faults.length; from += size) yield withoutFaults(story, faults.slice(from, from + size));
-  yield* withoutGates(story);
-  for (const [index, step] of story.steps.entries()) if (!('inject' in step)) yield withSteps(story, story.steps.toSpliced(index, 1));
-  for (const workload of smallerWorkloads(story.workload)) yield { ...story, workload };
-  const { options = {}, ...rest } = story;
-  for (const name of Object.keys(options)) {
-    const { [name]: _, ...others } = options;
-    yield Object.keys(others).length > 0 ? { ...rest, options: others } : rest;
-  }
-  for (const [index, step] of story.steps.entries())
-    for (const simpler of simplerSteps(step)) yield withSteps(story, story.steps.with(index, simpler));
+    for (let from = 0; from < faults.length; from += size) {
+      const removed = faults.slice(from, from + size);
+      yield without(removed.map(({ name }) => name).join(', '), removed);
+    }
+  yield without('any gate', steps.filter(isGate));
+  for (const step of steps) if (!('inject' in step)) yield without(step.name, [step]);
 }
 
-const withSteps = (story: Story, steps: readonly Step[]): Story => ({ ...story, steps });
+const followsAtOnce = ({ when }: Step): boolean => when.on === 'previous' && when.plus === undefined;
 
-const withoutFaults = (story: Story, names: readonly string[]): Story =>
-  withSteps(
-    story,
-    story.steps.flatMap((step): Step[] => {
-      if (names.includes(step.name)) return [];
-      if (!('heal' in step)) return [step];
-      const heal = step.heal.filter((name) => !names.includes(name));
-      return heal.length > 0 ? [{ ...step, heal }] : [];
-    }),
-  );
+/** A step that followed a removed one at once takes over its moment. */
+const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
+  const isLeft = (name: string): boolean => !removed.some((step) => step.name === name);
+  const steps: Step[] = [];
+  let moment: Partial<Pick<Step, 'when' | 'detain' | 'atLatest' | 'limit'>> = {};
+  for (const original of story.steps) {
+    const step: Step = followsAtOnce(original) ? { ...original, ...moment } : original;
+    const { when, detain, atLatest, limit } = step;
+    const stays = isLeft(step.name) && (!('heal' in step) || step.heal.some(isLeft));
+    moment = stays || when.on === 'gate' ? {} : { when, ...(detain && { detain }), ...(atLatest && { atLatest }), ...(limit && { limit }) };
+    if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(isLeft) } : step);
+  }
+  const { faultsMeetLiveLock: demanded } = story.coverage;
+  const coverage = { faultsMeetLiveLock: typeof demanded === 'boolean' ? demanded : demanded.some(isLeft) && demanded.filter(isLeft) };
+  return withoutUnusedDisk(withWaiting({ ...story, steps, coverage }), story);
+};
 
-/** Contenders that nobody keeps or lets: they compete from the beginning. */
-function* withoutGates(story: Story): Generator<Story> {
-  const steps = story.steps.filter((step) => !('let' in step) && !('keep' in step));
-  const { waiting, ...workload } = story.workload;
-  if (steps.length < story.steps.length || waiting) yield { ...story, workload, steps };
+/** A contender waits from the start if the first step about it lets it in. */
+const withWaiting = (story: Story): Story => {
+  const { waiting: _, ...workload } = story.workload;
+  const gated = (step: Step): readonly string[] => ('let' in step ? step.let : 'keep' in step ? step.keep : []);
+  const waits = (name: string): boolean => 'let' in (story.steps.find((step) => gated(step).includes(name)) ?? {});
+  const waiting = [...new Set(story.steps.flatMap(gated))].filter(waits).sort();
+  return { ...story, workload: { ...workload, ...(waiting.length > 0 && { waiting }) } };
+};
+
+/** The append-only file goes with the last kill. Without it, a kill would make any lock fail. */
+const withoutUnusedDisk = (story: Story, before: Story): Story => {
+  const kills = (one: Story): boolean => faultsOf(one).some(({ kind }) => kind === 'kill');
+  const { servers: { redis = {}, ...servers } = {}, ...rest } = story;
+  if (kills(story) || !kills(before) || Object.keys(redis).join() !== 'appendonly') return story;
+  return Object.keys(servers).length > 0 ? { servers, ...rest } : rest;
+};
+
+const withRoles = (story: Story, all: Readonly<Record<string, Role>>): Story => {
+  const { roles: _, ...workload } = story.workload;
+  const roles = Object.entries(all).filter(([, role]) => Object.keys(role).length > 0);
+  return { ...story, workload: { ...workload, ...(roles.length > 0 && { roles: Object.fromEntries(roles) }) } };
+};
+
+function* fewerContenders(story: Story): Generator<Reduction> {
+  const { workload } = story;
+  for (const contenders of [2, Math.ceil(workload.contenders / 2), workload.contenders - 1]) {
+    if (contenders < 2 || contenders >= workload.contenders) continue;
+    const isLeft = (name: string): boolean => Number(name.slice(1)) <= contenders;
+    const needless = story.steps.filter((step) => 'let' in step && step.let.length > 0 && !step.let.some(isLeft));
+    const steps = story.steps.map(
+      (step): Step =>
+        'let' in step ? { ...step, let: step.let.filter(isLeft) } : 'keep' in step ? { ...step, keep: step.keep.filter(isLeft) } : step,
+    );
+    const fewer = withoutSteps({ ...story, steps, workload: { ...workload, contenders } }, needless);
+    const roles = Object.entries(workload.roles ?? {}).filter(([name]) => isLeft(name));
+    // A step may be all that needs a contender, so this is tried again after a step has gone.
+    yield { name: `${contenders} contenders for ${steps.length} steps`, story: withRoles(fewer, Object.fromEntries(roles)) };
+  }
 }
 
-function* smallerWorkloads(workload: Workload): Generator<Workload> {
-  const { roles = {}, contenders, extend, ...rest } = workload;
-  const last = `c${contenders}`;
-  const others = { ...rest, contenders, ...(extend && { extend }) };
-  if (contenders > 2 && !roles[last]) {
-    const waiting = workload.waiting?.filter((name) => name !== last);
-    yield { ...workload, contenders: contenders - 1, ...(waiting && { waiting }) };
-  }
+/** Shorter times are lost in the noise of a machine. */
+const LEAST: Millis = 100;
+
+const canHalve = (time: unknown): time is Millis => typeof time === 'number' && time >= 2 * LEAST;
+const half = (time: Millis): Millis => Math.round(time / 2);
+
+function* simplerRoles(story: Story): Generator<Reduction> {
+  const { roles = {} } = story.workload;
   for (const [name, role] of Object.entries(roles)) {
-    const { [name]: _, ...left } = roles;
-    yield { ...others, ...(Object.keys(left).length > 0 && { roles: left }) };
-    if (role.extend) yield { ...others, roles: { ...roles, [name]: withoutExtension(role) } };
+    const as = (change: string, simpler: Role): Reduction => ({
+      name: `${name} ${change}`,
+      story: withRoles(story, { ...roles, [name]: simpler }),
+    });
+    yield as('like the others', {});
+    if (role.hold && canHalve(role.hold[0])) yield as('holds half as long', { ...role, hold: [half(role.hold[0]), half(role.hold[1])] });
   }
 }
 
-const withoutExtension = ({ extend: _, ...role }: Role & { readonly extend?: Extension }): Role => role;
-
-const LEAST: Millis = 50;
-
-function* simplerSteps(step: Step): Generator<Step> {
-  const { detain, refusable: _, ...free } = step;
-  if (detain) yield free as Step;
-  if (step.when.on === 'previous' && typeof step.when.plus === 'number' && step.when.plus > LEAST) {
-    yield { ...step, when: { on: 'previous' } };
-    yield { ...step, when: { on: 'previous', plus: Math.round(step.when.plus / 2) } };
+function* simplerSteps(story: Story): Generator<Reduction> {
+  for (const [index, step] of story.steps.entries()) {
+    const as = (change: string, simpler: Step): Reduction => ({
+      name: `${step.name} ${change}`,
+      story: { ...story, steps: story.steps.with(index, simpler) },
+    });
+    const { when } = step;
+    if (when.on === 'previous' && canHalve(when.plus)) yield as('sooner', { ...step, when: { ...when, plus: half(when.plus) } });
+    if (when.on === 'time' && canHalve(when.at)) yield as('sooner', { ...step, when: { ...when, at: half(when.at) } });
+    if (when.on === 'event' && when.count !== undefined && when.count > 1)
+      yield as('sooner', { ...step, when: { ...when, count: Math.floor(when.count / 2) } });
+    if (!('inject' in step)) continue;
+    if (canHalve(step.for)) yield as('shorter', { ...step, for: half(step.for) });
+    const { nodes } = step.inject;
+    if (Array.isArray(nodes) && nodes.length > 1)
+      for (const node of nodes)
+        yield as(`spares ${node}`, { ...step, inject: { ...step.inject, nodes: nodes.filter((one) => one !== node) } });
   }
-  const nodes = 'inject' in step ? step.inject['nodes'] : undefined;
-  if ('inject' in step && Array.isArray(nodes) && nodes.length > 1)
-    for (const node of nodes) yield { ...step, inject: { ...step.inject, nodes: nodes.filter((one) => one !== node) } };
 }

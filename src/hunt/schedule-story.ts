@@ -1,124 +1,175 @@
-/** Tells a schedule as a scenario, which stands by itself: it can be run, replayed, and sent to somebody. */
-import { SOUND_LOCKS } from '../locks/catalogue.ts';
-import { mayViolate } from '../model/expectation.ts';
-import { contenderNames, type Role, type Scenario, type Step, type Story, type Workload } from '../model/scenario.ts';
+/**
+ * Turns a schedule into a story. The victim gets to its moment alone, the faults begin, and then the others ask for the lock. So a late answer
+ * says "granted", and a late request meets the next holder.
+ */
+import { type Expectation, holds, mayViolate } from '../model/expectation.ts';
+import { contenderNames, type Range, type Role, type Servers, type Step, type Story, type Workload } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
-import type { TopologyKind } from '../model/topology.ts';
+import { can } from '../model/topology.ts';
 import type { HuntGround } from './ground.ts';
-import { type Round, type Schedule, type Trouble, VICTIM } from './schedule.ts';
+import { CRASH, STOP, VICTIM } from './hazards.ts';
+import type { DrawnFault, Schedule } from './schedule.ts';
 
-/** What every lock with a lease comes to when its holder is held up. */
-const BY_NATURE = mayViolate(
-  ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'],
-  'a holder that was held up may work for longer than its lease',
-);
+const NEXT_HOLDER = 'c2';
+/** It has the lock that the victim waits for. */
+const FIRST_HOLDER = 'c3';
 
-export const scenarioOf = (name: string, schedule: Schedule, { topology }: HuntGround): Scenario => ({
-  name,
-  sentence: 'Found by a hunt.',
-  story: '',
-  sources: [],
-  locks: [referenceOn(topology)],
-  stories: { [topology]: storyOf(schedule) },
-});
+const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
+/** Long enough for a request to be on its way. */
+const SENT: Millis = 100;
+/** Longer than clients usually wait for a connection. */
+const CONNECTED: Millis = 2_500;
+/** Longer than the check of liveness tolerates a free lock that nobody gets. */
+const STANDSTILL: Millis = 3_500;
+const LONG_LEASE: Millis = 15_000;
 
-/** Our own lock, which survives the story. */
-const referenceOn = (topology: TopologyKind): string => SOUND_LOCKS.find(({ topologies }) => topologies.includes(topology))?.name ?? '';
-
-const storyOf = (schedule: Schedule): Story => {
-  const { ttl, contenders, patience, rounds } = schedule;
+export const storyOf = (schedule: Schedule, ground: HuntGround): Story => {
+  const { topology, ttl, voters } = ground;
+  const timeout = schedule.isPatient ? TIMEOUTS.patient : TIMEOUTS.impatient;
+  const servers = serversOf(schedule, ground);
   return {
-    options: { nodeTimeout: String(patience), timeout: String(patience) },
-    workload: workloadOf(schedule),
-    steps: rounds.flatMap((round, index) => stepsOf(round, `round-${index + 1}`, contenderNames(contenders), schedule)),
-    recovery: { grants: 2, within: 2 * ttl + 8_000 },
+    ...(Object.keys(servers).length > 0 && { servers }),
+    ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: timeout } }),
+    workload: workloadOf(schedule, ground),
+    steps: [...openingOf(schedule, ground), ...endingOf(schedule, ground)],
+    recovery: { grants: 2, within: 4 * ttl + STANDSTILL },
     coverage: { faultsMeetLiveLock: false },
-    expect: BY_NATURE,
+    expect: expectationOf(schedule, ground),
   };
 };
 
-const workloadOf = ({ contenders, ttl, isExtended, connectsLate, rounds }: Schedule): Workload => {
-  const victim: Role = {
-    ...(isExtended && { hold: [Math.round(1.5 * ttl), Math.round(2 * ttl)], extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
-    ...(connectsLate && { connects: 'late' }),
+/** No lock survives a Redis that comes back empty. */
+const serversOf = ({ faults }: Schedule, { voters, canRestartAll }: HuntGround): Servers => ({
+  ...(voters.length > 0 && { independent: voters.length }),
+  ...(canRestartAll && faults.some(({ fault }) => fault.kind === 'kill') && { redis: { appendonly: 'yes' } }),
+});
+
+const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as const;
+
+/** What our own lock on these servers does. Only Redlock promises to check the time that is left at a grant. */
+const expectationOf = ({ moment, faults, worksBriefly }: Schedule, { voters }: HuntGround): Expectation => {
+  if (voters.length === 0)
+    return mayViolate([...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'], 'a holder that is held up may outlast its lease');
+  // A late grant of a custom lock looks like an overrun. It can be told apart where nothing else could make the victim late.
+  const mayBeLate = ({ hazard, duration }: DrawnFault): boolean => hazard === STOP || hazard.target === 'servers' || duration === 'lease';
+  return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
+    ? holds('a grant that comes after its lease is refused')
+    : mayViolate(HELD_UP, 'a holder that is held up may outlast its lease');
+};
+
+const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
+
+const victimOf = ({ moment, retries, worksBriefly }: Schedule, ground: HuntGround): Role => {
+  const { ttl } = ground;
+  const leases = moment === 'extending' ? 2 : moment === 'holding' ? 0.6 : 0.25;
+  return {
+    ...(!worksBriefly && { hold: exactly(leases * ttl) }),
+    ...(moment === 'extending' && ground.extends && { extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
+    ...(!retries && { attempts: 1 }),
+    ...(moment === 'connecting' && { connects: 'late' }),
+  };
+};
+
+const workloadOf = (schedule: Schedule, ground: HuntGround): Workload => {
+  const { moment, faults, contenders, isWarm, hasLongLease } = schedule;
+  const { ttl } = ground;
+  const isGated = moment === 'connecting' || moment === 'acquiring' || moment === 'waiting';
+  const starter = isWarm || !isGated ? VICTIM : moment === 'waiting' ? FIRST_HOLDER : undefined;
+  const roles: Record<string, Role> = {
+    [VICTIM]: victimOf(schedule, ground),
+    // What was delayed finds the lock free after `next-exit`, and else taken.
+    [NEXT_HOLDER]: { [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(0.3 * ttl) },
+    ...(moment === 'waiting' && { [FIRST_HOLDER]: { hold: exactly(0.7 * ttl), attempts: 1 } }),
   };
   return {
     contenders,
-    ttl,
-    hold: [20, 60],
-    think: [20, 60],
-    retry: [10, 40],
-    ...(rounds[0]?.moment === 'asking' && { waiting: contenderNames(contenders) }),
-    ...(Object.keys(victim).length > 0 && { roles: { [VICTIM]: victim } }),
+    ttl: hasLongLease ? LONG_LEASE : ttl,
+    hold: [20, 40],
+    think: [30, 60],
+    retry: [10, 30],
+    waiting: contenderNames(contenders).filter((name) => name !== starter),
+    roles: Object.fromEntries(Object.entries(roles).filter(([, role]) => Object.keys(role).length > 0)),
   };
 };
 
-/** Long enough for a request to be on its way. */
-const SENT: Millis = 20;
+/** When a step begins. */
+type Cue = Pick<Step, 'when' | 'detain' | 'atLatest'>;
 
-type Named = Trouble & { readonly name: string };
+const AT_ONCE: Cue = { when: { on: 'previous' } };
+const ONCE_SENT: Cue = { when: { on: 'previous', plus: SENT } };
 
-const stepsOf = ({ moment, troubles }: Round, round: string, contenders: readonly string[], { ttl }: Schedule): Step[] => {
-  const others = contenders.filter((one) => one !== VICTIM);
-  // A moment that does not come is not waited for much longer than a lease.
-  const limit = 2 * ttl + 2_000;
-  const named = troubles.map((trouble): Named => ({ ...trouble, name: `${round}-${trouble.target}` }));
-  const start: Step['when'] =
-    moment === 'asking' ? { on: 'previous' } : { on: 'event', type: moment === 'holding' ? 'enter' : 'exit', by: VICTIM };
-  const inject = (all: readonly Named[], when: Step['when']): Step[] =>
-    all.map(({ name, fault }, index): Step => {
-      const isEvent = index === 0 && when.on === 'event';
-      return {
-        name,
-        when: index === 0 ? when : { on: 'previous' },
-        ...(isEvent && { limit, refusable: true }),
-        ...(isEvent && moment === 'holding' && { detain: { gate: 'exit', until: 'another-exit', atMost: Math.round(1.5 * ttl) } }),
-        inject: fault,
-      };
-    });
-  // The victim has to run until it has asked, and its clock is read before and after.
-  const isLate = ({ target }: Trouble): boolean => moment === 'asking' && (target === 'clock' || target === 'process');
-  const asking: Step[] = [
-    ...(round === FIRST
-      ? []
-      : [{ name: `${round}-quiet`, when: { on: 'gate', gate: 'acquire', after: 1 }, keep: contenders } satisfies Step]),
-    ...inject(
-      named.filter((trouble) => !isLate(trouble)),
-      start,
-    ),
-    { name: `${round}-ask`, when: { on: 'previous' }, let: [VICTIM] },
-    ...inject(named.filter(isLate), { on: 'previous', plus: SENT }),
-    { name: `${round}-others`, when: { on: 'previous', plus: SENT }, let: others },
-  ];
-  return [...(moment === 'asking' ? asking : inject(named, start)), ...healing(named, round, ttl, limit)];
+const onEnter = (by: string): Cue => ({ when: { on: 'event', type: 'enter', by } });
+
+/** The holder stays until the step has taken effect. */
+const whileInside = (by: string, ttl: Millis): Cue => ({
+  ...onEnter(by),
+  detain: { gate: 'exit', until: 'done', atMost: Math.round(0.8 * ttl) },
+});
+
+const injection = ({ hazard, fault, length }: DrawnFault): Step => ({
+  name: hazard.name,
+  ...AT_ONCE,
+  inject: fault,
+  ...(length !== undefined && { for: length }),
+});
+
+const startingAt = (cue: Cue, steps: readonly Step[]): Step[] => steps.map((step, index) => (index === 0 ? { ...step, ...cue } : step));
+
+/** Brings the victim to its moment, injects the faults, and lets the others in. */
+const openingOf = ({ moment, faults, contenders, isWarm }: Schedule, { ttl }: HuntGround): Step[] => {
+  const late = contenderNames(contenders).filter((name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER));
+  const others: Step = { name: 'others-ask', ...AT_ONCE, let: late };
+  const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
+  const warmUp = (keep: readonly string[]): Step[] =>
+    isWarm ? [{ name: 'warm-up', when: { on: 'gate', gate: 'acquire', after: 1 }, keep }] : [];
+  const injections = faults.map(injection);
+  switch (moment) {
+    case 'connecting':
+      return [...injections, ask, { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECTED }];
+    case 'acquiring': {
+      // The victim must run until it has asked, and read its clock before the step.
+      const early = faults.filter(({ hazard }) => hazard.target === 'links' || hazard.target === 'servers').length;
+      return [...warmUp([VICTIM]), ...injections.slice(0, early), ask, ...startingAt(ONCE_SENT, [...injections.slice(early), others])];
+    }
+    case 'waiting': {
+      const taken: Step[] = isWarm ? [{ name: 'holder-asks', ...AT_ONCE, let: [FIRST_HOLDER] }] : [];
+      return [...warmUp([VICTIM]), ...taken, { ...ask, ...onEnter(FIRST_HOLDER) }, ...startingAt(ONCE_SENT, injections), others];
+    }
+    case 'extending': {
+      const extended: Cue = { when: { on: 'event', type: 'ok', f: 'extend', by: VICTIM }, atLatest: Math.round(0.8 * ttl) };
+      return [...startingAt(isWarm ? extended : onEnter(VICTIM), injections), others];
+    }
+    case 'holding':
+      return [...warmUp([]), ...startingAt(whileInside(VICTIM, ttl), injections), others];
+    case 'releasing':
+      // The victim leaves as soon as the first fault stands, and its release runs into it.
+      return [
+        ...warmUp([]),
+        ...startingAt(whileInside(VICTIM, ttl), injections.slice(0, 1)),
+        ...startingAt(ONCE_SENT, injections.slice(1)),
+        others,
+      ];
+  }
 };
 
-const FIRST = 'round-1';
-
-/** First ends what another contender inside ends, then the rest by its time. The victim's clock stays wrong until the end. */
-const healing = (all: readonly Named[], round: string, ttl: Millis, limit: Millis): Step[] => {
-  const untilInside = all.filter(({ lasts, target }) => typeof lasts !== 'number' && target !== 'clock');
-  const timed = all
-    .flatMap(({ name, lasts, target }) =>
-      typeof lasts === 'number' || target === 'clock' ? [{ name, time: typeof lasts === 'number' ? lasts : ttl }] : [],
-    )
-    .toSorted((one, other) => one.time - other.time);
-  const end: Step = {
-    name: `${round}-end`,
-    when: { on: 'event', type: 'enter', by: 'c2' },
-    detain: { gate: 'exit', until: 'another-exit', atMost: Math.round(0.8 * ttl) },
-    limit,
-    refusable: true,
-    heal: untilInside.map(({ name }) => name),
-  };
-  return [
-    ...(untilInside.length > 0 ? [end] : []),
-    ...timed.map(
-      ({ name, time }, index): Step => ({
-        name: `${name}-end`,
-        when: { on: 'previous', plus: time - (timed[index - 1]?.time ?? 0) },
-        heal: [name],
-      }),
-    ),
+/** Heals the faults that last until an event of the next holder. */
+const endingOf = ({ faults }: Schedule, { ttl, ownWork = 0 }: HuntGround): Step[] => {
+  const lasting = faults.filter(({ length }) => length === undefined);
+  if (lasting.length === 0) return [];
+  // A killed victim takes too long to start for the next holder to wait, and has nothing to say.
+  const entered = lasting.some(({ hazard }) => hazard === CRASH) ? onEnter(NEXT_HOLDER) : whileInside(NEXT_HOLDER, ttl);
+  const cue: Cue = lasting.some(({ duration }) => duration === 'next-exit')
+    ? { when: { on: 'event', type: 'exit', by: NEXT_HOLDER } }
+    : entered;
+  // A session may last for twice its timeout.
+  const atLatest = Math.round(2.5 * ttl) + 2 * ownWork + (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
+  const namesOf = (isClock: boolean): string[] =>
+    lasting.flatMap(({ hazard }) => ((hazard.target === 'clock') === isClock ? [hazard.name] : []));
+  const [clock, others] = [namesOf(true), namesOf(false)];
+  // The clock stays wrong until the victim has read its late answers.
+  const steps: Step[] = [
+    ...(others.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: others }] : []),
+    ...(clock.length > 0 ? [{ name: 'clock-right', ...ONCE_SENT, heal: clock }] : []),
   ];
+  return startingAt({ ...cue, atLatest }, steps);
 };

@@ -1,122 +1,117 @@
 /**
- * A schedule of faults, as a hunt draws and shrinks it. In each round one contender, the victim, is in trouble while it asks for the lock, holds it, or has
- * just left, and others go on. Several faults at once are drawn and shrunk afterwards, since a right lock survives any mix of them.
+ * Draws schedules: faults × a moment × a duration. Pairs of a moment and a fault are dealt like cards, so that each has its turn before any comes again.
+ * Everything else is drawn, further faults too: a correct lock survives any mix, and shrinking removes what a find does not need.
  */
-import { draw, drawOne, randomFrom } from '../model/random.ts';
-import type { FaultSpec } from '../model/scenario.ts';
+import { draw, drawOne, randomFrom, shuffled } from '../model/random.ts';
+import type { FaultSpec, Range } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 import type { HuntGround } from './ground.ts';
+import { HAZARDS, type Hazard, LATE_REPLIES, PARTITION, SLOW_NETWORK, TARGETS } from './hazards.ts';
 
-/** `asking`: the others wait until the victim has asked, so that its requests find the lock free. */
-const MOMENTS = ['asking', 'holding', 'leaving'] as const;
+/** What the victim is doing when the faults begin. `acquiring`: a free lock. `waiting`: for a lock that another contender holds. */
+const MOMENTS = ['connecting', 'acquiring', 'waiting', 'holding', 'extending', 'releasing'] as const;
 export type Moment = (typeof MOMENTS)[number];
 
-/** What a fault acts on. Two on one target would be in each other's way. In this order they are injected, and the last ones end last. */
-export const TARGETS = ['links', 'servers', 'clock', 'process'] as const;
-export type Target = (typeof TARGETS)[number];
+/** Until the next holder enters, so that what was delayed meets it; until it has left again; or for a time, in leases. */
+export type Duration = 'next-enter' | 'next-exit' | keyof typeof LEASES;
+const LEASES = { brief: [0.1, 0.5], lease: [0.8, 1.3] } as const satisfies Record<string, Range>;
 
-export interface Trouble {
-  readonly target: Target;
+export interface DrawnFault {
+  readonly hazard: Hazard;
   readonly fault: FaultSpec;
-  /** It lasts until another contender is inside, so that what was delayed meets it there; or for a time. */
-  readonly lasts: 'until another is inside' | Millis;
-}
-
-export interface Round {
-  readonly moment: Moment;
-  /** At most one for each target, in their order. */
-  readonly troubles: readonly Trouble[];
+  readonly duration: Duration;
+  /** Undefined if an event ends it. */
+  readonly length: Millis | undefined;
 }
 
 export interface Schedule {
+  readonly moment: Moment;
+  /** At most one for each target, in their order. */
+  readonly faults: readonly DrawnFault[];
   readonly contenders: number;
-  readonly ttl: Millis;
-  /** The victim extends its lease, and stays for longer than it. */
-  readonly isExtended: boolean;
-  /** The victim connects in its first round, and finds the servers as they are then. */
-  readonly connectsLate: boolean;
-  /** How long the lock waits for an answer, if it can be told. */
-  readonly patience: Millis;
-  readonly rounds: readonly Round[];
+  /** The victim has done the same once before, so that its connections stand and its scripts are loaded. */
+  readonly isWarm: boolean;
+  /** The victim asks again after its first attempt. */
+  readonly retries: boolean;
+  /** The victim leaves the critical section at once. */
+  readonly worksBriefly: boolean;
+  /** A built-in lock waits for late answers. Clients without a timeout are as common as those with one. */
+  readonly isPatient: boolean;
+  /** The lease is so long that a key left behind stops everybody. */
+  readonly hasLongLease: boolean;
 }
 
-export const VICTIM = 'c1';
+/** A program that does its own work, such as a job queue, only reports its holds. */
+const momentsOn = ({ ownWork, isInProcess }: HuntGround): readonly Moment[] =>
+  ownWork === undefined ? MOMENTS.filter((moment) => isInProcess || moment !== 'connecting') : ['holding'];
 
-/** Locks that wait for ever are as common as impatient ones. */
-const [IMPATIENT, PATIENT]: readonly [Millis, Millis] = [200, 20_000];
-/** Longer than clients usually wait for a connection. */
-const LONG: Millis = 2_300;
+const hazardsAt = (moment: Moment, ground: HuntGround): readonly Hazard[] =>
+  HAZARDS.filter((hazard) => {
+    // Latency takes longer to prove than a hold lasts, and so comes before the first attempt.
+    if (hazard === SLOW_NETWORK) return moment === 'acquiring';
+    // A connecting lock has no state that a process, a clock or a restart could spoil.
+    return hazard.fits(ground) && (moment !== 'connecting' || hazard.target === 'links');
+  });
 
-type Random = () => number;
+const pairsOn = (ground: HuntGround): (readonly [Moment, Hazard])[] =>
+  momentsOn(ground).flatMap((moment) => hazardsAt(moment, ground).map((hazard) => [moment, hazard] as const));
 
-export const drawSchedule = (ground: HuntGround, seed: string): Schedule => {
-  const random = randomFrom(seed, 'hunt');
-  const rounds = Array.from({ length: drawOne(random, [1, 1, 2]) }, () => drawRound(ground, random));
-  // A patient lock stands still while servers are away, and that is no mistake.
-  const mayWait = rounds.every(({ troubles }) => troubles.every(({ target }) => target !== 'servers'));
+/** Repeated entries are drawn more often. */
+const durationsOf = (moment: Moment, hazard: Hazard): readonly Duration[] => {
+  if (hazard === SLOW_NETWORK) return ['next-enter'];
+  if (hazard.isOutage) return ['brief', 'lease'];
+  return moment === 'connecting' ? ['next-enter'] : ['next-enter', 'next-enter', 'next-enter', 'next-exit', 'brief', 'lease'];
+};
+
+const combination = (moment: Moment, { name }: Hazard, duration: Duration): string => `${moment} ${name} ${duration}`;
+
+/** All combinations of a moment, a fault and a duration that can be drawn. */
+export const combinationsOn = (ground: HuntGround): ReadonlySet<string> =>
+  new Set(pairsOn(ground).flatMap((pair) => durationsOf(...pair).map((duration) => combination(...pair, duration))));
+
+export const combinationsIn = ({ moment, faults }: Schedule): string[] =>
+  faults.map(({ hazard, duration }) => combination(moment, hazard, duration));
+
+/** The chance of a further fault, for each target. */
+const FURTHER_FAULT = 0.15;
+
+const drawHazards = (moment: Moment, dealt: Hazard, ground: HuntGround, random: () => number): Hazard[] =>
+  TARGETS.flatMap((target) => {
+    if (target === dealt.target) return [dealt];
+    // An operation takes less than a millisecond. A fault of the process lands inside it only while the answer is held back.
+    const isInOperation = (moment === 'acquiring' || moment === 'releasing') && dealt.target !== 'servers';
+    if (target === 'links' && isInOperation) return [LATE_REPLIES.fits(ground) ? LATE_REPLIES : PARTITION];
+    const possible = hazardsAt(moment, ground).filter((hazard) => hazard.target === target);
+    return possible.length > 0 && random() < FURTHER_FAULT ? [drawOne(random, possible)] : [];
+  });
+
+/** Schedule number `index` of the hunt with this seed. */
+export const drawSchedule = (ground: HuntGround, seed: string, index: number): Schedule => {
+  const pairs = pairsOn(ground);
+  const deck = shuffled(randomFrom(seed, 'deck', Math.floor(index / pairs.length)), pairs);
+  const [moment, dealt] = deck[index % deck.length] as (typeof deck)[number];
+  const random = randomFrom(seed, 'schedule', index);
+  const shared = drawOne(random, durationsOf(moment, dealt));
+  const faults = drawHazards(moment, dealt, ground, random).map((hazard): DrawnFault => {
+    const possible = durationsOf(moment, hazard);
+    const duration = possible.includes(shared) ? shared : drawOne(random, possible);
+    const isTimed = duration === 'brief' || duration === 'lease';
+    const length = isTimed ? 10 * Math.ceil((draw(random, LEASES[duration]) * ground.ttl) / 10) : undefined;
+    return { hazard, fault: hazard.draw(ground, random), duration, length };
+  });
+  const isWarm = moment !== 'connecting' && ground.ownWork === undefined && random() < 0.5;
+  // Every request arrives, and so a lock on voting servers can always take its keys back.
+  const canCleanUp = ground.voters.length > 0 && faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
+  const hasLongLease = canCleanUp && ground.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
   return {
-    contenders: drawOne(random, [2, 3]),
-    ttl: ground.ttl,
-    isExtended: ground.extends && random() < 0.3,
-    connectsLate: ground.isInProcess && rounds[0]?.moment === 'asking' && random() < 0.3,
-    patience: mayWait && random() < 0.7 ? PATIENT : IMPATIENT,
-    rounds,
+    moment,
+    faults,
+    contenders: moment === 'waiting' || (shared !== 'next-exit' && random() < 0.6) ? 3 : 2,
+    isWarm,
+    retries: moment !== 'extending' && (isWarm || moment === 'waiting' || random() < 0.3),
+    worksBriefly: moment === 'releasing' || (moment === 'acquiring' && random() < 0.6),
+    // Without a timeout, any lock would wait for servers that are down.
+    isPatient: !hasLongLease && faults.every(({ hazard }) => hazard.target !== 'servers') && random() < 0.65,
+    hasLongLease,
   };
-};
-
-/** A program that does its own work, such as a job queue, also decides itself when it asks. */
-const momentsOn = ({ isLetIn }: HuntGround): readonly Moment[] => MOMENTS.filter((moment) => isLetIn || moment !== 'asking');
-
-const drawRound = (ground: HuntGround, random: Random): Round => {
-  const available = TARGETS.filter((target) => faultsOn(ground)[target].length > 0);
-  const count = drawOne(random, [1, 2, 2, 3]);
-  const chosen = new Set(Array.from({ length: count }, () => drawOne(random, available)));
-  return {
-    moment: drawOne(random, momentsOn(ground)),
-    troubles: TARGETS.filter((target) => chosen.has(target)).map((target) => drawTrouble(target, ground, random)),
-  };
-};
-
-const drawTrouble = (target: Target, ground: HuntGround, random: Random): Trouble => {
-  const { ttl } = ground;
-  const fault = drawOne(random, faultsOn(ground)[target])(random);
-  // A server that comes back empty must stay away until all leases that it granted have ended.
-  if (target === 'servers') return { target, fault, lasts: Math.round(1.2 * ttl) + 500 };
-  const length = Math.round(drawOne(random, [draw(random, [0.3 * ttl, 1.5 * ttl]), LONG]));
-  return { target, fault, lasts: random() < 0.75 ? 'until another is inside' : length };
-};
-
-type DrawFault = (random: Random) => FaultSpec;
-
-const faultsOn = ({ voters, canSpareServer, forgets, isInProcess }: HuntGround): Readonly<Record<Target, readonly DrawFault[]>> => {
-  /** All servers, or some of those that vote. */
-  const some = (random: Random): string | readonly string[] => {
-    const chosen = voters.filter(() => random() < 0.5);
-    return chosen.length === 0 || chosen.length === voters.length || random() < 0.4 ? 'all' : chosen;
-  };
-  // Always the same servers, so that a majority is left in every mix.
-  const spare = voters.length === 0 ? 'a node' : voters.slice(0, Math.floor((voters.length - 1) / 2));
-  const onLinks =
-    (kind: string, direction?: 'both' | 'upstream' | 'downstream'): DrawFault =>
-    (random) => ({ kind, nodes: some(random), from: VICTIM, ...(direction && { direction }) });
-  return {
-    links: [
-      onLinks('hold-replies'),
-      onLinks('hold-replies'),
-      onLinks('cut', 'both'),
-      onLinks('cut', 'downstream'),
-      onLinks('cut', 'upstream'),
-      onLinks('refuse'),
-    ],
-    servers: canSpareServer ? [() => ({ kind: 'pause', nodes: spare }), () => ({ kind: 'kill', nodes: forgets ? spare : 'a node' })] : [],
-    clock: isInProcess ? [-10_000, 10_000].map((by) => () => ({ kind: 'step-contender-clock', contender: VICTIM, by })) : [],
-    process: [() => ({ kind: 'stop-contender', contender: VICTIM })],
-  };
-};
-
-/** How many pairs of a moment and a kind of fault can be drawn. */
-export const pairsOn = (ground: HuntGround): number => {
-  const all = faultsOn(ground);
-  const kinds = new Set(TARGETS.flatMap((target) => all[target].map((fault) => fault(() => 0).kind)));
-  return kinds.size * momentsOn(ground).length;
 };

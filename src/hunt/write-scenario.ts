@@ -1,24 +1,28 @@
 /** Writes a scenario as people write theirs: short values on one line, and no field that only repeats a default. */
 import { Document, isCollection, isScalar, visit } from 'yaml';
-import type { Scenario } from '../model/scenario.ts';
+import type { Scenario, Story } from '../model/scenario.ts';
 
-/** What stands on one line. */
-const SHORT = ['options', 'workload', 'recovery', 'coverage', 'expect', 'when', 'inject', 'detain', 'heal', 'let', 'keep', 'locks'];
+/** Collections that have a line for each entry. */
+const LONG = ['stories', 'workload', 'roles', 'steps', 'expect'];
 
-export interface WrittenScenario {
-  readonly scenario: Scenario;
-  /** Lines above it. */
-  readonly comment: readonly string[];
-}
+const withoutDefaults = ({ steps, ...story }: Story): object => {
+  const { recovery, coverage, expect, ...setting } = story;
+  const written = steps.map(({ name, when, atLatest, detain, ...action }, index) => {
+    const isDefault = index > 0 && when.on === 'previous' && when.plus === undefined;
+    return { name, when: isDefault ? undefined : when, atLatest, detain, ...action };
+  });
+  return { ...setting, steps: written, recovery, coverage, expect };
+};
 
-export const writeScenario = ({ scenario, comment }: WrittenScenario): string => {
-  const { name, sentence, story, locks, stories } = scenario;
-  const document = new Document({ name, sentence, ...(story !== '' && { story }), ...(locks.length > 0 && { locks }), stories });
+/** `comment`: lines above the scenario. */
+export const writeScenario = (scenario: Pick<Scenario, 'name' | 'sentence' | 'story' | 'stories'>, comment: readonly string[]): string => {
+  const stories = Object.fromEntries(Object.entries(scenario.stories).map(([topology, story]) => [topology, withoutDefaults(story)]));
+  const document = new Document({ ...scenario, stories }, { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }) {
-      if (isScalar(key) && SHORT.includes(String(key.value)) && isCollection(value)) value.flow = true;
+      if (isScalar(key) && isCollection(value)) value.flow = ![...LONG, ...Object.keys(stories)].includes(String(key.value));
     },
   });
   document.commentBefore = comment.map((line) => ` ${line}`).join('\n');
-  return document.toString({ lineWidth: 0, flowCollectionPadding: true });
+  return document.toString({ lineWidth: 0 });
 };

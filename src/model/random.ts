@@ -22,3 +22,10 @@ export const drawOne = <T>(random: () => number, all: readonly T[]): T => all[Ma
 
 /** A duration from the range, both ends included. */
 export const draw = (random: () => number, [least, most]: Range): Millis => least + random() * (most - least);
+
+/** The same items, in an order of which each is as likely. */
+export const shuffled = <T>(random: () => number, all: readonly T[]): T[] =>
+  all
+    .map((item) => ({ item, rank: random() }))
+    .sort((one, other) => one.rank - other.rank)
+    .map(({ item }) => item);

@@ -1,59 +1,49 @@
-/** `redlock-chaos hunt`: looks for a fault in a lock for which nobody has written a scenario. `shrink` makes the story of any run smaller. */
-import { availableParallelism } from 'node:os';
+/** `redlock-chaos hunt`: looks for a mistake of a lock for which nobody has written a scenario. */
 import type { Command } from 'commander';
+import { CAUSES } from '../../hunt/cause.ts';
 import { groundOf } from '../../hunt/ground.ts';
-import { follow, type HuntState, hunt } from '../../hunt/hunter.ts';
-import { pairsOn } from '../../hunt/schedule.ts';
-import { readComposeFile } from '../../infra/compose/file.ts';
-import { composePath } from '../../infra/package-root.ts';
+import { hunt } from '../../hunt/hunter.ts';
+import { combinationsOn, drawSchedule } from '../../hunt/schedule.ts';
+import { storyOf } from '../../hunt/schedule-story.ts';
+import { planStory } from '../../hunt/story-runner.ts';
+import { NOTHING_TRIED } from '../../hunt/tally.ts';
 import { LOCKS } from '../../locks/catalogue.ts';
-import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
+import { EXIT, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { type Clock, clockFrom, type Millis, millis, newOrigin } from '../../model/time.ts';
 import { sourceInWords } from '../../planning/custom-lock-definition.ts';
 import { findByName } from '../../planning/find-by-name.ts';
-import { Progress } from '../../report/terminal/progress.ts';
-import { checkMode } from '../../servers/check-mode.ts';
-import { chooseMode, INFRA_CHOICES } from '../../testbed/choose-mode.ts';
-import { TestbedPool } from '../../testbed/testbed-pool.ts';
+import { planRun } from '../../planning/plan-run.ts';
+import { combineExitCodes } from '../../verdict/exit-code.ts';
+import { readConfiguration } from '../configuration/read-configuration.ts';
+import { withConfiguration } from '../configuration/with-configuration.ts';
 import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourceOf } from '../custom-lock/load-lock.ts';
-import { nothingFound, progressInWords } from '../hunt/find-report.ts';
-import { handBack } from '../hunt/hand-back.ts';
+import { externalServersIn } from '../external-servers/external-servers.ts';
+import { exitCodeOf, handBack } from '../hunt/hand-back.ts';
+import { type HuntBed, onHuntBed, type TimedFlags, withHuntOptions } from '../hunt/hunt-bed.ts';
+import { progressInWords, summaryAsData, summaryInWords, type WrittenFind } from '../hunt/hunt-report.ts';
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
-import { lengthOfTime, nameAndValue, names, oneOf, variable, wholeNumber } from '../options.ts';
+import { nameAndValue, names, offering, oneOf, wholeNumber } from '../options.ts';
 import { terminalOptions } from '../output/terminal.ts';
-import { type Interrupt, listenForInterruptOrError } from '../run/interrupt.ts';
-import { DEFAULTS, jobsOf, type RunFlags } from '../run-flags.ts';
-import { selectReplay } from '../selection/replay.ts';
-import { storedRun } from '../stored-runs/stored-run.ts';
+import type { CommandContext } from '../run/run-context.ts';
+import { withDefaults } from '../run-flags.ts';
+import { seedIn } from '../selection/cells.ts';
+import type { Cell, Selection } from '../selection/selection.ts';
 
-interface HuntFlags extends Pick<RunFlags, 'lock' | 'on' | 'env' | 'seed' | 'jobs' | 'ttl' | 'infra' | 'lockOption'> {
-  readonly for?: Millis;
+interface HuntFlags extends TimedFlags {
   readonly resume?: true;
+  readonly ignore?: readonly string[];
+  readonly anyFailure?: true;
 }
 
-const USUAL: Millis = 600_000;
+/** Without a terminal, progress takes a line each time. */
+const LOGGED_EVERY = 10;
 
-interface Context {
-  readonly clock: Clock;
-  readonly progress: Progress;
-  readonly interrupt: Interrupt;
-}
-
-const inContext = async (work: (context: Context) => Promise<number>): Promise<void> => {
-  const clock = clockFrom(newOrigin());
-  using progress = new Progress(clock);
-  using interrupt = listenForInterruptOrError((line) => progress.say(line));
-  process.exitCode = await work({ clock, progress, interrupt });
-};
-
-const lockFor = async (flags: RunFlags, command: readonly string[], { progress, interrupt }: Context): Promise<LockDefinition> => {
+const lockFor = async (command: readonly string[], { flags, progress, say, signal }: CommandContext): Promise<LockDefinition> => {
   const source = sourceOf(flags, command);
   if (source) {
-    using run = progress.ofRun(sourceInWords(source));
-    return await loadCustomLock(source, flags, { say: (line) => progress.say(line), signal: interrupt.signal, doing: run.doing });
+    using line = progress.ofRun(sourceInWords(source));
+    return await loadCustomLock(source, flags, { say, signal, doing: line.doing });
   }
   const [name, ...others] = flags.lock ?? [];
   if (name === undefined || others.length > 0)
@@ -61,124 +51,76 @@ const lockFor = async (flags: RunFlags, command: readonly string[], { progress, 
   return findByName('lock', name, LOCKS);
 };
 
-const huntFor = async (flags: HuntFlags, command: readonly string[], context: Context): Promise<number> => {
-  const { clock, progress, interrupt } = context;
-  const runFlags: RunFlags = { ...DEFAULTS, ...flags };
-  const lock = await lockFor(runFlags, command, context);
+/** Plans the first schedule, so that wrong options are refused before the hunt begins. */
+const selectFirst = async (command: readonly string[], context: CommandContext): Promise<Selection> => {
+  const { flags } = context;
+  const { infra, server, ttl, lockOption, composeFile } = flags;
+  if (infra === 'external' && !server)
+    throw new UsageError('hunt kills Redis servers, and so cannot use those of --nodes', { hint: 'Add --infra auto.' });
+  const seed = seedIn(flags);
+  const lock = await lockFor(command, context);
+  const ground = groundOf(lock, ttl);
+  const { scenario } = planStory(storyOf(drawSchedule(ground, seed, 0), ground), { lock, topology: ground.topology }, seed);
+  const overrides = { lockOptions: lockOption };
+  const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
+  return { cells, skipped: [], infra, externalServers: externalServersIn(flags), all: false, omitsUnfit: false, composeFile };
+};
+
+const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<number> => {
+  const { lock, topology } = first.plan;
   const ground = groundOf(lock, flags.ttl);
-  const pairs = pairsOn(ground);
-  const stored = flags.resume ? readHunt(lock.name) : undefined;
-  const seed = flags.seed ?? stored?.seed ?? newSeed();
-  const mode = await chooseMode(runFlags.infra === 'external' ? 'auto' : runFlags.infra, (line) => progress.say(line));
-  const compose = readComposeFile(composePath());
-  const say = (line: string): void => progress.say(line);
-  await checkMode(mode, { topology: ground.topology, counters: false, compose, say, signal: interrupt.signal });
-  const end = millis(clock.now()) + (flags.for ?? USUAL);
-  const hasTime = (): boolean => millis(clock.now()) < end;
-  let state: HuntState | undefined;
-  using line = progress.ofRun(`hunt with seed ${seed}`);
-  await using pool = new TestbedPool(availableParallelism());
-  const find = await hunt({
-    lock,
-    ground,
-    overrides: { lockOptions: runFlags.lockOption },
-    compose,
-    deployment: { mode, externalServers: [], publishAddress: undefined },
-    environment: flags.env ?? {},
-    signal: interrupt.signal,
-    pool,
-    seed,
-    first: stored?.next ?? 0,
-    jobs: jobsOf(runFlags)(mode),
-    hasTime,
-    onRun: (now) => {
-      state = now;
-      writeHunt({ lock: lock.name, seed, next: now.next });
-      line.doing(progressInWords(now, pairs));
-    },
-    doing: line.doing,
-  });
-  line[Symbol.dispose]();
-  if (!find) {
-    process.stdout.write(nothingFound(state, pairs));
-    if (interrupt.signal.aborted) return EXIT.sigint;
-    if (state?.judged) return EXIT.asExpected;
-    if (state?.failure !== undefined) throw new InfrastructureError(`no run could be judged: ${state.failure}`);
-    return EXIT.inconclusive;
-  }
-  const found = { ...find, scenario: withOptions(find.scenario, runFlags.lockOption) };
-  process.stdout.write(handBack(found, { lock, variables: Object.keys(flags.env ?? {}), terminal: terminalOptions() }));
-  return EXIT.violated;
-};
-
-/** The scenario with the options that the lock got, so that it needs no others. */
-const withOptions = (scenario: Scenario, options: Readonly<Record<string, string>>): Scenario => {
-  const stories = Object.entries(scenario.stories).map(([kind, story]) => [kind, { ...story, options: { ...story.options, ...options } }]);
-  return { ...scenario, stories: Object.fromEntries(stories) };
-};
-
-const shrinkRun = async (folder: string, flags: HuntFlags, { clock, progress, interrupt }: Context): Promise<number> => {
-  const runFlags: RunFlags = { ...DEFAULTS, ...flags };
-  const result = await storedRun(folder);
-  const { cells, composeFile } = selectReplay(folder, runFlags);
-  const [cell] = cells;
-  if (!cell) throw new UsageError(`${folder}: not the folder of a run`);
-  const { scenario, lock } = cell.plan;
-  const mode = await chooseMode(runFlags.infra === 'external' ? 'auto' : runFlags.infra, (line) => progress.say(line));
-  const end = millis(clock.now()) + (flags.for ?? USUAL);
-  using line = progress.ofRun(`shrink ${scenario.name}`);
-  await using pool = new TestbedPool(availableParallelism());
-  const find = await follow(
-    {
-      scenario: withOptions(
-        { ...scenario, name: `${scenario.name}-shrunk`, locks: lock.customLock ? [] : scenario.locks },
-        cell.overrides.lockOptions,
-      ),
-      result,
-    },
-    {
-      lock,
-      overrides: { ...cell.overrides, lockOptions: {} },
-      compose: readComposeFile(composeFile ?? composePath()),
-      deployment: { mode, externalServers: [], publishAddress: undefined },
-      environment: flags.env ?? {},
-      signal: interrupt.signal,
-      pool,
-      seed: cell.seed,
-      jobs: jobsOf(runFlags)(mode),
-      hasTime: () => millis(clock.now()) < end,
+  const known = combinationsOn(ground).size;
+  const stored = flags.resume && readHunt(lock.name, topology, flags.seed);
+  const seed = stored?.seed ?? first.seed;
+  let tally = stored?.tally ?? NOTHING_TRIED;
+  const finds: WrittenFind[] = [];
+  {
+    using line = bed.progress.ofRun(`hunt ${seed}`);
+    line.doing(progressInWords(tally, known));
+    const hunting = hunt({
+      ...bed,
+      ground,
+      seed,
+      tally,
+      lockOptions: flags.lockOption,
+      ignored: flags.ignore ?? [],
+      scope: flags.anyFailure ? 'any' : 'own',
       doing: line.doing,
-    },
-  );
-  line[Symbol.dispose]();
-  process.stdout.write(
-    find
-      ? handBack(find, { lock, variables: Object.keys(flags.env ?? {}), terminal: terminalOptions() })
-      : ' It did not happen again, so there is nothing to shrink.\n',
-  );
-  return find ? EXIT.violated : EXIT.inconclusive;
+      onTally: (latest) => {
+        tally = latest;
+        writeHunt({ lock: lock.name, topology, seed, tally });
+        if (process.stderr.isTTY || tally.runs % LOGGED_EVERY === 1) line.doing(progressInWords(tally, known));
+      },
+    });
+    for await (const find of hunting) finds.push(await handBack(find, bed));
+  }
+  const summary = { seed, tally, known, finds };
+  process.stdout.write(flags.json ? `${JSON.stringify(summaryAsData(summary), null, 2)}\n` : summaryInWords(summary, terminalOptions()));
+  if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
+  return tally.judged > (stored?.tally.judged ?? 0) ? EXIT.asExpected : EXIT.inconclusive;
 };
 
-const withCommonOptions = (command: Command): Command =>
-  command
-    .option('--for <time>', 'how long, such as 10m (the default) or 1h', lengthOfTime('--for'))
-    .option('--jobs <n>', 'how many runs at once', wholeNumber('--jobs'))
-    .option('--infra <where>', 'docker, local or auto', oneOf('--infra', INFRA_CHOICES), 'auto')
-    .option('--env <name[=value]>', 'for a lock of your own: a variable to pass on; may be repeated', variable);
-
-/** `command`: a lock's program, as it stood behind `--`. */
-export const addHuntCommands = (program: Command, command: readonly string[]): void => {
-  withCommonOptions(program.command('hunt'))
+/** `command`: a lock's program, as it stood behind `--`. `run`: the command whose options a configuration has. */
+export const addHuntCommand = (program: Command, run: Command, scenarios: readonly Scenario[], command: readonly string[]): void => {
+  const [lockNames, causeNames] = [LOCKS.map(({ name }) => name), CAUSES.map(({ name }) => name)];
+  withHuntOptions(program.command('hunt'))
     .description('Draw faults until the lock makes a mistake, and write the smallest scenario in which it does')
-    .option('-l, --lock <name>', 'the lock: a module of your own (./lock.mjs), or one that comes with redlock-chaos', names)
+    .option('-l, --lock <name>', 'the lock: a module of your own (./lock.mjs), or a built-in one', offering(lockNames, names))
     .option('--on <servers>', `for a lock of your own: ${CUSTOM_LOCK_SERVERS.join(', ')}`, oneOf('--on', CUSTOM_LOCK_SERVERS))
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
-    .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'), {})
-    .option('--seed <text>', 'repeats the random choices of a hunt; default: a new one')
-    .option('--resume', 'go on where the last hunt on this lock has ended')
-    .action((flags: HuntFlags) => inContext((context) => huntFor(flags, command, context)));
-  withCommonOptions(program.command('shrink'))
-    .description('Write the smallest scenario in which a lock fails as it did in a run')
-    .argument('<run>', 'the folder of a run')
-    .action((folder: string, flags: HuntFlags) => inContext((context) => shrinkRun(folder, flags, context)));
+    .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'))
+    .option('--seed <text>', 'repeats the schedules of a hunt; default: a new one')
+    .option('--resume', 'go on where the last hunt in this folder has ended')
+    .option('--ignore <causes>', `causes that you know of, with commas: ${causeNames.join(', ')}`, offering(causeNames, names))
+    .option('--any-failure', 'also count what no lock of this kind survives, such as a holder that is stopped past its lease')
+    .action((typed: Partial<HuntFlags>) => {
+      for (const name of typed.ignore ?? []) oneOf('--ignore', causeNames)(name);
+      const configured = withConfiguration({ flags: typed, command }, readConfiguration(run.options, scenarios));
+      const flags: HuntFlags = withDefaults(configured.flags);
+      return onHuntBed(
+        flags,
+        (context) => selectFirst(configured.command, context),
+        (bed, first) => huntOn(bed, first, flags),
+      );
+    });
 };

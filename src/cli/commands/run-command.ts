@@ -5,7 +5,6 @@ import { LOCKS } from '../../locks/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../planning/scenario-file/load-scenario.ts';
-import { isServerCommand } from '../../servers/other/server-command.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
@@ -31,7 +30,7 @@ import { REPORT, REPORT_NAMES } from '../output/asked-reports.ts';
 import { OPEN } from '../output/page.ts';
 import { VERBOSE } from '../output/terminal.ts';
 import { runAll } from '../run/run-all.ts';
-import { ALL, DEFAULTS, INFRA, type Infra, type RunFlags } from '../run-flags.ts';
+import { ALL, DEFAULTS, INFRA, type RunFlags, withDefaults } from '../run-flags.ts';
 import { repeatFailed, serverOptionOfLast } from '../selection/last-failed.ts';
 import { serverOptionOf } from '../selection/replay.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
@@ -59,10 +58,10 @@ export const splitProgram = (argv: readonly string[], scenarios: readonly Scenar
 };
 
 /** `command`: a lock's program, as it stood behind `--`. */
-export const addRunCommand = (program: Command, scenarios: readonly Scenario[], command: readonly string[]): void => {
+export const addRunCommand = (program: Command, scenarios: readonly Scenario[], command: readonly string[]): Command => {
   const scenarioNames = offering([ALL, ...scenarios.map(({ name }) => name)], names);
   const lockNames = LOCKS.map(({ name }) => name);
-  program
+  return program
     .command('run')
     .description(
       'Run scenarios against locks on real servers, and report what happened. Options may stand in redlock-chaos.yaml, or under the key redlock-chaos in package.json',
@@ -158,19 +157,8 @@ export const addRunCommand = (program: Command, scenarios: readonly Scenario[], 
         return;
       }
       const repeated = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
-      await runAll(
-        { ...DEFAULTS, ...repeated.flags, ...(repeated.flags.server && { infra: infraOfServers(repeated.flags) }) },
-        scenarios,
-        repeated.command,
-      );
+      await runAll(withDefaults(repeated.flags), scenarios, repeated.command);
     });
-};
-
-/** `--server` names external servers, or commands that start some here. @throws UsageError if others are to be started */
-const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
-  if (server.some(isServerCommand)) return infra === 'auto' ? 'local' : infra;
-  if (infra === 'auto' || infra === 'external') return 'external';
-  throw new UsageError(`--server names servers that run already, and --infra ${infra} starts others`, { hint: 'Leave out one of them.' });
 };
 
 /** What stands behind `run`. The words of a custom lock's program stay. */

@@ -1,33 +1,53 @@
-/** Writes what a hunt has found as a scenario that stands by itself, and says how to run it. */
-import { writeFileSync } from 'node:fs';
-import type { Find } from '../../hunt/hunter.ts';
+/** Writes a find as a scenario that stands by itself, and prints it with the report of its run. */
+import { createReadStream, existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import type { Find } from '../../hunt/investigate.ts';
 import { writeScenario } from '../../hunt/write-scenario.ts';
+import { EXIT } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { plural } from '../../model/phrases.ts';
+import { escapeText } from '../../report/text/escape.ts';
 import { shellWords } from '../../report/text/shell-words.ts';
-import type { TerminalOptions } from '../../report/text/style.ts';
-import { findInWords } from './find-report.ts';
+import { writeIn } from '../../run/folder.ts';
+import { reportOf, terminalOptions } from '../output/terminal.ts';
+import type { RunFlags } from '../run-flags.ts';
+import type { HuntBed } from './hunt-bed.ts';
+import { findInWords, rateInWords, type WrittenFind } from './hunt-report.ts';
 
-interface HuntedLock {
-  readonly lock: LockDefinition;
-  /** Names of the variables that the lock gets. Their values may be secret. */
-  readonly variables: readonly string[];
-  readonly terminal: TerminalOptions;
-}
-
-/** Writes the scenario. Returns what to print. */
-export const handBack = (find: Find, { lock, variables, terminal }: HuntedLock): string => {
-  const file = `${find.scenario.name}.yaml`;
-  const again = `npx redlock-chaos run ./${file} ${variables.map((name) => `--env ${name} `).join('')}${lockInWords(lock)}`;
-  const sentence = find.result.inShort ?? find.result.outcome[0] ?? find.mistakes.join(', ');
-  const comment = ['Found by `redlock-chaos hunt`, and shrunk.', `It happened in ${find.count} of ${plural(find.runs, 'run')}: ${again}`];
-  writeFileSync(file, writeScenario({ scenario: { ...find.scenario, sentence }, comment }));
-  return findInWords(find, file, again, terminal);
+export const handBack = async (find: Find, { runner, flags, progress }: HuntBed): Promise<WrittenFind> => {
+  const { name, cause, story, result } = find;
+  const { lock, topology } = runner.subject;
+  runner.keep(result);
+  const file = unusedFile(name);
+  const command = shellWords(['npx', 'redlock-chaos', 'run', `./${file}`, ...optionsFor(lock, flags)]);
+  const scenario = { name, sentence: cause.sentence, story: result.outcome.join('\n'), stories: { [topology]: story } };
+  writeIn('.', file, writeScenario(scenario, [`Found by redlock-chaos. ${rateInWords(find)}`, escapeText(command)]));
+  const written = { ...find, file, command, folder: relative('.', result.folder) };
+  progress.say(`${cause.name}: wrote ${file}`);
+  if (flags.json) return written;
+  const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {});
+  progress.aside(() => process.stdout.write(`${report}\n\n${findInWords(written, terminalOptions())}`));
+  return written;
 };
 
-/** The options that choose it. */
-const lockInWords = ({ name, customLock }: LockDefinition): string => {
-  if (!customLock) return `--lock ${name}`;
+export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXIT.unavailable : EXIT.violated);
+
+/** The user may have edited an earlier find. */
+const unusedFile = (name: string): string => {
+  for (let number = 1; ; number += 1) {
+    const file = `${name}${number === 1 ? '' : `.${number}`}.yaml`;
+    if (!existsSync(file)) return file;
+  }
+};
+
+/** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
+const optionsFor = ({ name, customLock }: LockDefinition, { env = {}, server = [], composeFile }: RunFlags): string[] => {
+  const compose = composeFile === undefined ? [] : ['--compose-file', composeFile];
+  if (!customLock) return [...compose, '--lock', name];
   const { source, on } = customLock;
-  return source.kind === 'program' ? `--on ${on} -- ${shellWords(source.command)}` : `--on ${on} --lock ${shellWords([`./${name}`])}`;
+  return [
+    ...compose,
+    ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
+    ...Object.keys(env).flatMap((variable) => ['--env', on === 'other' ? `${variable}=…` : variable]),
+    ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', `./${relative('.', source.file)}`]),
+  ];
 };

@@ -1,24 +1,23 @@
 /** `.redlock-chaos/hunt.json`: where a hunt has ended, so that the next can go on from there. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { z } from 'zod';
+import { tallySchema } from '../../hunt/tally.ts';
 import { UsageError } from '../../model/errors.ts';
-import { RUNS } from '../../run/folder.ts';
+import { topologyInWords } from '../../model/topology.ts';
+import { RUNS, writeIn } from '../../run/folder.ts';
 
-const schema = z.object({
-  lock: z.string(),
-  seed: z.string(),
-  /** The number of the next schedule. */
-  next: z.number().int().nonnegative(),
-});
+const schema = z.object({ lock: z.string(), topology: z.string(), seed: z.string(), tally: tallySchema });
 export type StoredHunt = z.output<typeof schema>;
 
 const FILE = join(RUNS, 'hunt.json');
 const ANEW = 'Begin a new one without --resume.';
 
+/** Replaces the file in one step, so that a hunt that is killed leaves a whole one. */
 export const writeHunt = (hunt: StoredHunt): void => {
-  mkdirSync(dirname(FILE), { recursive: true });
-  writeFileSync(FILE, `${JSON.stringify(hunt, null, 2)}\n`);
+  const draft = `hunt.${process.pid}.json`;
+  writeIn(RUNS, draft, `${JSON.stringify(hunt, null, 2)}\n`);
+  renameSync(join(RUNS, draft), FILE);
 };
 
 const contentOf = (file: string): unknown => {
@@ -29,12 +28,14 @@ const contentOf = (file: string): unknown => {
   }
 };
 
-/** @throws UsageError if there is none for this lock */
-export const readHunt = (lock: string): StoredHunt => {
+/** @throws UsageError if there is none for this lock, or it has another seed than the requested one */
+export const readHunt = (lock: string, topology: string, seed: string | undefined): StoredHunt => {
   if (!existsSync(FILE)) throw new UsageError('--resume: no hunt has ended here', { hint: ANEW });
-  const parsed = schema.safeParse(contentOf(FILE));
-  if (!parsed.success) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: ANEW });
-  if (parsed.data.lock !== lock)
-    throw new UsageError(`--resume: the last hunt here was on ${parsed.data.lock}, and this is ${lock}`, { hint: ANEW });
-  return parsed.data;
+  const { data: stored } = schema.safeParse(contentOf(FILE));
+  if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: ANEW });
+  if (stored.lock !== lock || stored.topology !== topology)
+    throw new UsageError(`--resume: the last hunt here tested ${stored.lock} on ${topologyInWords(stored.topology)}`, { hint: ANEW });
+  if (seed !== undefined && seed !== stored.seed)
+    throw new UsageError(`--resume: the last hunt here had seed ${stored.seed}`, { hint: ANEW });
+  return stored;
 };

@@ -61,7 +61,7 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   return { cells, skipped, infra, externalServers, all, omitsUnfit: isMatrix, composeFile };
 };
 
-const seedIn = ({ seed = newSeed() }: RunFlags): string => {
+export const seedIn = ({ seed = newSeed() }: RunFlags): string => {
   if (/^[\w.-]{1,40}$/.test(seed)) return seed;
   throw new UsageError(`--seed ${seed}: not a seed`, { hint: 'Up to 40 letters, digits, dots or dashes.' });
 };

@@ -40,7 +40,7 @@ const checkServer = (folder: string, { lock, customLock }: Recipe, { server }: R
 
 const LAST = 'last';
 
-const folderOf = (run: string): string => (run === LAST && !existsSync(LAST) ? onlyLastRun() : run);
+export const folderOf = (run: string): string => (run === LAST && !existsSync(LAST) ? onlyLastRun() : run);
 
 /** The option that must name the servers again when a run is repeated. `infra`: what the command line says. */
 export const serverOptionOf = (run: string, infra: RunFlags['infra'] | undefined): 'nodes' | 'server' | undefined => {

@@ -1,0 +1,63 @@
+/** `redlock-chaos shrink`: writes the smallest scenario in which a lock fails as it did in a run. */
+import { resolve } from 'node:path';
+import type { Command } from 'commander';
+import { causeOf, type Scope } from '../../hunt/cause.ts';
+import { withLockOptions } from '../../hunt/hunter.ts';
+import { type Failure, investigate } from '../../hunt/investigate.ts';
+import { EXIT, UsageError } from '../../model/errors.ts';
+import type { Scenario, Story } from '../../model/scenario.ts';
+import type { RunPlan } from '../../planning/plan-run.ts';
+import { readConfiguration } from '../configuration/read-configuration.ts';
+import { withConfiguration } from '../configuration/with-configuration.ts';
+import { exitCodeOf, handBack } from '../hunt/hand-back.ts';
+import { type HuntBed, onHuntBed, type TimedFlags, withHuntOptions } from '../hunt/hunt-bed.ts';
+import { findAsData, rateInWords } from '../hunt/hunt-report.ts';
+import { anyText, offering, RUN_FOLDERS } from '../options.ts';
+import { withDefaults } from '../run-flags.ts';
+import { folderOf, selectReplay, serverOptionOf } from '../selection/replay.ts';
+import { storedRun } from '../stored-runs/stored-run.ts';
+
+/** The story of a run, for any lock. What our own lock does in it may happen in a smaller story, but need not. */
+const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunPlan): Story => {
+  const usual = reference?.expectation ?? story.expect;
+  const expect = usual.kind === 'violations' ? { ...usual, required: [], allowed: [...usual.required, ...usual.allowed] } : usual;
+  return withLockOptions({ ...story, expect }, lockOptions);
+};
+
+const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<number> => {
+  using line = bed.progress.ofRun(`shrink ${failure.result.scenario}`);
+  const find = await investigate(failure, { ...bed, scope, doing: line.doing });
+  line[Symbol.dispose]();
+  if (find === 'shared') return shrinkOn(bed, failure, 'any');
+  const finds = find.isRepeatable ? [await handBack(find, bed)] : [];
+  if (bed.flags.json) process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
+  else if (finds.length === 0)
+    process.stdout.write(
+      bed.signal.aborted ? ' Ended before the run was repeated.\n' : ` ${rateInWords(find)} That is too seldom to shrink it.\n`,
+    );
+  return find.isRepeatable ? exitCodeOf(find) : EXIT.inconclusive;
+};
+
+/** `run`: the command whose options a configuration has. */
+export const addShrinkCommand = (program: Command, run: Command, scenarios: readonly Scenario[]): void => {
+  withHuntOptions(program.command('shrink'))
+    .description('Write the smallest scenario in which a lock fails as it did in a run')
+    .argument('<run>', 'the folder of a run, or last', offering(['last', RUN_FOLDERS], anyText))
+    .action(async (named: string, typed: Partial<TimedFlags>) => {
+      const folder = folderOf(named);
+      const result = await storedRun(resolve(folder));
+      const scope = causeOf(result, 'own') ? 'own' : 'any';
+      const cause = causeOf(result, scope);
+      if (!cause)
+        throw new UsageError(`${folder}: the lock did not fail in this run`, { hint: 'Name a run that was not safe, or unavailable.' });
+      const configuration = readConfiguration(run.options, scenarios);
+      const flags = withDefaults(
+        withConfiguration({ flags: typed, command: [] }, configuration, () => serverOptionOf(folder, typed.infra)).flags,
+      );
+      await onHuntBed(
+        flags,
+        () => selectReplay(folder, flags),
+        (bed, { plan }) => shrinkOn(bed, { story: storyIn(plan), result, cause }, scope),
+      );
+    });
+};

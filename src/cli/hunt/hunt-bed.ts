@@ -1,0 +1,65 @@
+/** What `hunt` and `shrink` share: their options, their time, and a place to run stories. */
+import { availableParallelism } from 'node:os';
+import type { Command } from 'commander';
+import { StoryRunner } from '../../hunt/story-runner.ts';
+import { RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { clockFrom, type Millis, millis, newOrigin } from '../../model/time.ts';
+import { Progress } from '../../report/terminal/progress.ts';
+import { withDeadline } from '../../run/run-deadline.ts';
+import { INFRA_CHOICES } from '../../testbed/choose-mode.ts';
+import { TestbedPool } from '../../testbed/testbed-pool.ts';
+import { lengthOfTime, oneOf, repeated, variable, wholeNumber } from '../options.ts';
+import { listenForInterruptOrError } from '../run/interrupt.ts';
+import { prepareRuns } from '../run/prepare-runs.ts';
+import { type CommandContext, RunRecord } from '../run/run-context.ts';
+import { jobsOf, type RunFlags } from '../run-flags.ts';
+import type { Cell, Selection } from '../selection/selection.ts';
+
+const DEFAULT_TIME: Millis = 600_000;
+const LONGEST_TIME: Millis = 7 * 24 * 3_600_000;
+/** A hunt has short leases, and so leaves each run more of the machine than `run` does. */
+const JOBS_EACH_PROCESSOR = 2;
+
+export const withHuntOptions = (command: Command): Command =>
+  command
+    .option('--for <time>', 'how long at most, such as 10m (the default) or 1h', lengthOfTime('--for'))
+    .option('--jobs <n>', 'how many runs at once', wholeNumber('--jobs'))
+    .option('--infra <where>', 'docker, local or auto', oneOf('--infra', INFRA_CHOICES))
+    .option('--env <name[=value]>', 'for a lock of your own: a variable to pass on; may be repeated', variable)
+    .option('--server <[name=]host:port or command>', 'for a lock of your own: a server of any kind, as for run', repeated)
+    .option('--yes', 'go on even if the servers of --server are on other machines')
+    .option('--json', 'print one JSON document in place of the report');
+
+export type TimedFlags = RunFlags & { readonly for?: Millis };
+
+export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock'> {
+  readonly runner: StoryRunner;
+  readonly jobs: number;
+  /** Aborts when time is over, or the user interrupts. */
+  readonly signal: AbortSignal;
+}
+
+/** `select`: one run that is typical of all. `work` resolves to the exit code, which a signal overrides. */
+export const onHuntBed = async (
+  flags: TimedFlags,
+  select: (context: CommandContext) => Selection | Promise<Selection>,
+  work: (bed: HuntBed, cell: Cell) => Promise<number>,
+): Promise<void> => {
+  const { for: time = DEFAULT_TIME, env: environment = {} } = flags;
+  if (time > LONGEST_TIME) throw new UsageError('--for: a hunt lasts a week at most', { hint: 'Go on with --resume after that.' });
+  const jobsIn = jobsOf(flags);
+  const clock = clockFrom(newOrigin());
+  using progress = new Progress(clock);
+  const say = (line: string): void => progress.say(line);
+  using interrupt = listenForInterruptOrError(say);
+  const context = { flags, clock, progress, say, signal: interrupt.signal, record: new RunRecord() };
+  const { cells, compose, deployment } = await prepareRuns(await select(context), context);
+  const [cell] = cells as [Cell];
+  await using pool = new TestbedPool(availableParallelism());
+  using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
+  using deadline = withDeadline(Math.max(0, time - millis(clock.now())), interrupt.signal);
+  const jobs = flags.jobs ?? Math.min(jobsIn(deployment.mode), JOBS_EACH_PROCESSOR * availableParallelism());
+  const exitCode = await work({ flags, clock, progress, runner, jobs, signal: deadline.signal }, cell);
+  const { reason } = interrupt.signal;
+  process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;
+};
