@@ -73,6 +73,9 @@ install_registry() { has docker-registry || apt_install docker-registry; }
 # For the page that a report can be.
 install_browser() { has chromium || apt_install chromium; }
 
+# For completion.
+install_shells() { has zsh && has fish || apt_install zsh fish; }
+
 install_redis() { has redis-server || apt_install redis-server; }
 
 install_etcd() { has etcd || apt_install etcd-server; }

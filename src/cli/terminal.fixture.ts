@@ -1,10 +1,10 @@
 /** A program in a terminal of its own, for what people type. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { findProgram } from '../infra/programs.ts';
+import { lookForProgram } from '../infra/programs.ts';
 import type { Millis } from '../model/time.ts';
 
 /** Whether this machine has what opens one. */
-export const HAS_TERMINALS = process.platform === 'linux' && findProgram('script') !== undefined;
+export const HAS_TERMINALS = process.platform === 'linux' && lookForProgram('script') !== undefined;
 
 const LIMIT: Millis = 100_000;
 

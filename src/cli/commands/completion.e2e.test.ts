@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findProgram } from '../../infra/programs.ts';
+import { lookForProgram } from '../../infra/programs.ts';
 import { redlockChaos } from '../command.fixture.ts';
 import { HAS_TERMINALS, Terminal } from '../terminal.fixture.ts';
 
@@ -33,7 +33,7 @@ const SHELLS: Readonly<Record<string, Shell>> = {
 };
 
 describe.each(Object.entries(SHELLS))('%s', (name, { start, prepare }) => {
-  it.runIf(HAS_TERMINALS && findProgram(name) !== undefined)('completes commands, options and values', async () => {
+  it.runIf(HAS_TERMINALS && lookForProgram(name) !== undefined)('completes commands, options and values', async () => {
     const { stdout } = await redlockChaos('completion', name);
     writeFileSync(join(folder, name), stdout);
     using terminal = new Terminal(start, folder);
