@@ -31,6 +31,8 @@ export interface Grant {
   readonly key: string;
   readonly token: string;
   readonly fencing: string | undefined;
+  /** When the lock was called. A custom lock that keeps waiting has several attempts in one call. */
+  readonly askedAt: Nanos;
   readonly invokedAt: Nanos;
   readonly invokeLine: number;
   readonly okAt: Nanos;

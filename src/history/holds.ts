@@ -234,8 +234,9 @@ export class Holds {
     switch (event.f) {
       case 'acquire':
         if (event.type === 'ok') {
+          const granted = this.#granted(state, event, invoked, line);
           state.acquiringSince = undefined;
-          return { granted: this.#granted(state, event, invoked, line) };
+          return { granted };
         }
         if (event.type === 'info') state.uncertainAttempt = event;
         else if (!event.waits) state.acquiringSince = undefined;
@@ -262,6 +263,7 @@ export class Holds {
       key: event.key,
       token: event.token ?? '',
       fencing: event.fencing,
+      askedAt: state.acquiringSince ?? start,
       invokedAt: invoked?.event.at ?? start,
       invokeLine: invoked?.line ?? line,
       okAt: event.at,

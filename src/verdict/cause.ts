@@ -5,6 +5,7 @@ import { millis, type Nanos, nanos } from '../model/time.ts';
 import type { Finding } from '../model/verdict.ts';
 import type { Facts, Holder, Intruder, KeyTheft } from './facts.ts';
 import { keyLossesInWords, keyLossOf } from './key-loss.ts';
+import { tooFewNodes } from './minority-grant.ts';
 import { primaryReplaced } from './primary-replaced.ts';
 import { workCause } from './work-cause.ts';
 
@@ -226,14 +227,6 @@ const splitBrain = (earlier: Holder, later: Holder, facts: Facts): string[] => {
     ),
     gotItToo(later, facts),
   ];
-};
-
-/** Two majorities always share a node, so that one holder had none. Only recorded answers count, since observations may be incomplete. */
-const tooFewNodes = (holders: readonly Holder[], { majority, nodes: all }: Facts): string[] => {
-  if (majority === undefined) return [];
-  return holders
-    .filter(({ grant, nodes }) => grant.answers.length > 0 && nodes.size < majority)
-    .map(({ grant, nodes }) => `${grant.contender} had only ${nodes.size} of ${all.length} nodes, and that is no majority.`);
 };
 
 const cannotTell = (earlier: Holder, later: Holder, facts: Facts): string[] => {

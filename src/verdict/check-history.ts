@@ -17,6 +17,7 @@ import { Facts } from './facts.ts';
 import { FaultEffects } from './fault-effects.ts';
 import { InconclusiveReasons } from './inconclusive-reasons.ts';
 import { type DecidingCheck, type Judgement, judge } from './judge.ts';
+import { hadExpiredVotes } from './minority-grant.ts';
 import { decisiveOverlap, inShort, whyOf } from './why.ts';
 
 export interface Judged extends Judgement {
@@ -72,9 +73,7 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   );
   const short = inShort(checks, facts, judgement);
   const overlap = decisiveOverlap(checks);
-  // A deleted key means a release that did not compare the key's value, even if only the overlap shows it. It is the cause, and so comes first.
-  const mistakes =
-    judgement.mistakes?.length && overlap?.class === 'split-brain' && wasKeyDeleted(overlap, facts) ? ['release' as const] : [];
+  const mistakes = judgement.mistakes?.length && overlap?.class === 'split-brain' ? mistakesBehind(overlap, facts) : [];
   return {
     ...(begin && { begin }),
     ...judgement,
@@ -85,6 +84,13 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
     damage: reader.damage,
     events: reader.count,
   };
+};
+
+/** Mistakes that only the overlap shows. They are its cause, and so come first. */
+const mistakesBehind = (overlap: Finding, facts: Facts): readonly string[] => {
+  // A deleted key means a release that did not compare the key's value.
+  if (wasKeyDeleted(overlap, facts)) return ['release'];
+  return facts.holdersOf(overlap)?.some((holder) => hadExpiredVotes(holder, facts)) ? ['grant'] : [];
 };
 
 /** Has the dispatcher call a checker for each line, and turns its exceptions into the verdict `unknown`. */

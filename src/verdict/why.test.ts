@@ -188,6 +188,14 @@ describe('two holders with a majority each', () => {
     expect(await taken(held(), ['redis-4', 'redis-5'])).toContain('c2 had only 2 of 5 nodes, and that is no majority.');
   });
 
+  it('one of them had waited for a silent node until its other votes had expired', async () => {
+    const pause = { fault: 'pause', nodes: ['redis-5'] };
+    const story = quorum().fault('pause', 'inject', pause).fault('pause', 'proved', pause);
+    story.line('c2', { type: 'fail', op: story.invoke('c2', 'acquire'), f: 'acquire', key: KEY, reason: 'waiting', waits: true });
+    story.wait(12_000).acquireAndEnter('c1', { nodes: VOTES }).fault('pause', 'heal', pause).fault('pause', 'healed', pause);
+    expect(await taken(story, ['redis-5'])).toContain('no majority. It had waited 12 s for redis-5, longer than a lease');
+  });
+
   it('a majority was lost, and so was a part of the next one', async () => {
     const undone = held();
     const op = undone.invoke('c3', 'acquire');
