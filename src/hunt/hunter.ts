@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Story } from '../model/scenario.ts';
 import { type Cause, causeOf } from './cause.ts';
 import type { HuntGround } from './ground.ts';
-import { type Failure, type Find, type InvestigationOptions, investigate } from './investigate.ts';
+import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
 import { drawSchedule } from './schedule.ts';
 import { storyOf } from './schedule-story.ts';
@@ -28,24 +28,32 @@ export interface HuntOptions extends InvestigationOptions {
 /** If so many runs prove nothing, and none does, more time will not help. */
 const HOPELESS = 20;
 
-/** Yields each find as soon as it is shrunk. */
+/** After so many shrunk stories of one cause, the best will do. */
+const STORIES = 3;
+
+const rateOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
+const bestOf = (finds: readonly Find[]): Find => finds.reduce((best, find) => (rateOf(find) > rateOf(best) ? find : best));
+
+/** Yields a find as soon as its story fails reliably, and all others at the end: a violation is real even if it never happens again. */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const search = new Search(options);
-  /** Violations that seldom happen again. They are real, and are reported unless a better story turns up. */
-  const rare = new Map<Cause, Find>();
+  const pending = new Map<Cause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
     const find = await investigate(failure, options);
-    if (find === 'shared') search.dismiss('shared');
-    else if (find.isRepeatable) {
-      rare.delete(cause);
-      search.ignore(cause);
-      yield find;
-      if (!cause.isStandstill) break;
-    } else if (cause.dependsOnTime) search.dismiss('unconfirmed');
-    else rare.set(cause, find);
+    if (find === 'shared' || (cause.dependsOnTime && !find.isRepeatable)) {
+      search.dismiss(find === 'shared' ? 'shared' : 'unconfirmed');
+      continue;
+    }
+    const finds = [...(pending.get(cause) ?? []), find];
+    pending.set(cause, finds);
+    if (find.count < RELIABLE && finds.filter(({ isShrunk }) => isShrunk).length < STORIES) continue;
+    pending.delete(cause);
+    search.ignore(cause);
+    yield bestOf(finds);
+    if (!cause.isStandstill) break;
   }
-  yield* rare.values();
+  for (const finds of pending.values()) yield bestOf(finds);
 }
 
 export const withLockOptions = (story: Story, options: Readonly<Record<string, string>>): Story =>

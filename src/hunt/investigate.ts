@@ -43,7 +43,7 @@ export interface Find extends Failure {
 
 const REPEATS = 3;
 const COUNTED = 10;
-const RELIABLE = 9;
+export const RELIABLE = 9;
 /** A smaller story may wait for an event that no longer comes. Its run is ended when it takes twice as long as the first, and this much more. */
 const SLACK: Millis = 5_000;
 
@@ -72,7 +72,7 @@ export const investigate = async (failure: Failure, options: InvestigationOption
     if (signal.aborted) return uncounted;
     if (!isReliable) continue;
     const control = await trials.control(story);
-    if (control !== 'fails') return { ...trials.findOf(story), isRepeatable: true, isShrunk: true, ...control };
+    if (control !== 'fails') return { ...trials.findOf(story), isShrunk: true, ...control };
   }
   return 'shared';
 };
