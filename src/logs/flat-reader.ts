@@ -7,7 +7,7 @@ import type { Nanos } from '../model/time.ts';
 import { EVENT_TYPES } from './event-columns.ts';
 import { FlatJson } from './flat-json.ts';
 import type { LineReader } from './line-reader.ts';
-import { changeInMessage } from './lock-words.ts';
+import { changeInMessage, isVague } from './lock-words.ts';
 import { Names } from './names.ts';
 import type { Roles } from './roles.ts';
 import type { TimeOrder } from './time-order.ts';
@@ -31,7 +31,8 @@ export interface FlatReaderOptions {
 export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined && who.length === 1 && [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
 
-const OTHER = 255;
+/** In place of the type of an event. */
+const [VAGUE, OTHER] = [254, 255];
 /** Messages with numbers in them are all different. */
 const MESSAGES_KEPT = 10_000;
 const MILLIS_SINCE_1970 = 13;
@@ -62,9 +63,11 @@ export class FlatReader implements LineReader {
       return;
     }
     const [key, who, time] = [from[1] ?? -1, from[2] ?? -1, from[3] ?? -1];
-    this.#options.rest.skip?.();
     const type = this.#typeOf(data, change, to[0] ?? 0);
-    if (type === OTHER) return;
+    // Vague words beside the name of a lock may be the lock events of another program.
+    if (type === VAGUE && key !== -1) this.#options.rest.see(data, begin, end, lineEnd);
+    else this.#options.rest.skip?.();
+    if (type >= VAGUE) return;
     const { order, onMatch } = this.#options;
     const at = time === -1 ? undefined : this.#timeIn(data, time, to[3] ?? 0);
     order.put(
@@ -89,7 +92,8 @@ export class FlatReader implements LineReader {
     if (message === known) {
       const text = this.#messages.all[message] ?? '';
       const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
-      this.#types[message] = change ? EVENT_TYPES.indexOf(change) : OTHER;
+      if (!change) this.#types[message] = OTHER;
+      else this.#types[message] = this.#options.roles.explicit.includes(change) && isVague(text) ? VAGUE : EVENT_TYPES.indexOf(change);
     }
     return this.#types[message] ?? OTHER;
   }

@@ -53,6 +53,8 @@ export interface JudgedLogs {
   readonly disorder?: Disorder;
   /** How many may be inside at once. */
   readonly permits: number;
+  /** Lines that may be lock events and were not read, of workers of which nothing else was read either. */
+  readonly missed: readonly LogLine[];
   /** The first and the last lock event. */
   readonly span?: readonly [LogLine, LogLine];
   readonly workers: SomeNames;
@@ -178,6 +180,10 @@ const judgeBy = async (
     ...(disorder && { disorder }),
     permits: Math.max(permits, ...events.flatMap(({ facts }) => [...facts.permits.values()])),
     ...(span.first && span.last && { span: [span.first, span.last] }),
+    missed: logs.flatMap(({ missed }, log) => {
+      const [, line] = [...missed].find(([who]) => who === undefined || !workers.has(who)) ?? [];
+      return line === undefined ? [] : { log, line, at: 0 };
+    }),
     workers: workers.names,
     keys: keys.names,
   };
@@ -220,6 +226,10 @@ class NameList {
     if (name === this.#latest || this.#names.size > COUNTED) return;
     this.#latest = name;
     this.#names.add(name);
+  }
+
+  has(name: string): boolean {
+    return this.#names.has(name);
   }
 
   get names(): SomeNames {

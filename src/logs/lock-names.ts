@@ -1,11 +1,17 @@
 /** Finds out what names the lock in a log. Two locks that are taken for one look like an overlap, and one that is taken for two hides it. */
 import { type Change, changeInField } from './lock-words.ts';
-import { ADDED, WORDS } from './log-record.ts';
-import { changeIn, named, namesOf, type Sample, USUAL, whoIn } from './roles.ts';
+import { ADDED, type LogRecord, WORDS } from './log-record.ts';
+import { changeIn, named, namesOf, namesWorker, type Sample, USUAL, whoIn } from './roles.ts';
 
 const KEYS = 'lock lockkey lockname key mutex mutexname resource resourcename resources semaphore leasename lockid resourceid lease'.split(
   ' ',
 );
+
+/** The values of an entry that may name a lock. */
+export const lockNamesIn = (record: LogRecord): string[] =>
+  Object.entries(record).flatMap(([field, value]) =>
+    field === ADDED.key || namesOf(field).some((name) => KEYS.includes(name)) ? value : [],
+  );
 
 /** Which field names the lock: one of its own, or the sentence. A token that is new for each hold is no name. */
 export const keyField = (samples: readonly Sample[], change: string): string | undefined => {
@@ -84,13 +90,20 @@ export const possibleKeyField = (samples: readonly Sample[], change: string, who
   const isKnown = (name: string): boolean => name === change || who.includes(name) || OF_REQUESTS.test(namesOf(name)[0] ?? '');
   const inSentence: readonly string[] = [ADDED.before, ...WORDS];
   const candidates = [...names].filter((name) => !isKnown(name) && (inSentence.includes(name) || !/ |^--/.test(name)));
+  const holders = samples.flatMap(({ record }) => (changeIn(record, change) === 'enter' ? whoIn(record, { who }) : []));
+  // One hold of each worker does not tell whether an unknown field belongs to the lock or to the worker.
+  const mayDescribeWorker = (name: string): boolean =>
+    new Set(holders).size < holders.length || namesWorker(name) || inSentence.includes(name);
   return candidates.find((name) => {
     const changes = new Map<string, Set<string | undefined>>();
     for (const { record } of samples) {
       const value = record[name];
       if (value !== undefined) changes.set(value, (changes.get(value) ?? new Set()).add(changeIn(record, change)));
     }
-    return !isOfWorker(samples, name, who) && [...changes.values()].filter((seen) => seen.has('enter') && seen.has('exit')).length > 1;
+    return (
+      !(mayDescribeWorker(name) && isOfWorker(samples, name, who)) &&
+      [...changes.values()].filter((seen) => seen.has('enter') && seen.has('exit')).length > 1
+    );
   });
 };
 

@@ -38,6 +38,18 @@ export const changeInField = (value: string): Change | undefined => {
   return words.some((word) => ENTER.includes(word)) || words.join() === 'lock' ? 'enter' : undefined;
 };
 
+const LOCK_NOUN = /^(?:(?:red|shed|file)?locks?|mutex|lease|semaphore|critical|leadership|resource)$/;
+const ADVERB = /^(?:successfully|success|succeeded|ok|again|done)$/;
+
+/** Whether a value with a verb such as `acquired` may be about anything: `got request`, `connection released`. A verb alone is not vague. */
+export const isVague = (value: string): boolean => {
+  const words = wordsIn(value).filter((word) => !ADVERB.test(word));
+  return words.length > 1 && !words.some((word) => LOCK_NOUN.test(word)) && !lockPhraseIn(value)?.isExplicit;
+};
+
+/** Whether what is left of a broken line may have been a lock event. */
+export const mentionsLock = (text: string): boolean => /acqui|releas/i.test(text) || wordsIn(text).some((word) => LOCK_NOUN.test(word));
+
 /** A part of a sentence that says that a lock was acquired or released. */
 export interface LockPhrase {
   readonly change: Change;
@@ -173,3 +185,6 @@ export const changeInMessage = (value: string): Change | undefined => {
 /** A quick look: a line without any of these is no lock event. */
 export const MAY_TELL =
   /acqui|obtain|releas|lock|enter|exit|grant|left|leave|inside|\bgot\b|\btook\b|taken|free|leading|leader|secured|regained|gave|given|dropped|returned|lost/i;
+
+/** A quicker look, which skips most vague lines: a word for a lock, or a verb alone in a field. */
+export const MAY_BE_EXPLICIT = /lock|mutex|(?<!re)lease|semaphore|critical|lead(?:ing|er)|["=](?:acquire|release|enter|exit)e?d?\b/i;

@@ -8,14 +8,15 @@ import type { ZoneChange } from './calendar.ts';
 import type { LogEventType } from './event-columns.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
+import { mentionsLock } from './lock-words.ts';
 import type { LogReading } from './log-reading.ts';
-import { ADDED, type LogRecord } from './log-record.ts';
+import { ADDED, itemsOf, type LogRecord } from './log-record.ts';
 import { type LogSource, writerOf } from './log-sources.ts';
 import { LogTimes } from './log-times.ts';
 import { JepsenReader, operationReader } from './operations.ts';
 import { recordReader, type SeeRecord } from './record-reader.ts';
 import { MonitorReader } from './redis-monitor.ts';
-import { changeIn, isOutcome, isRefused, type Roles, whoIn } from './roles.ts';
+import { changeIn, isOutcome, isRefused, lockChangeIn, type Roles, whoIn } from './roles.ts';
 import { type EventBatch, type LateLine, TimeOrder } from './time-order.ts';
 
 export interface ReadOptions {
@@ -42,9 +43,12 @@ export interface LogSummary {
   readonly broken: readonly number[];
   /** Lines about a lock that are written in another way than the rest. */
   readonly unread: { readonly count: number; readonly first?: number };
+  /** The first line that may be a lock event and was not read, by its worker. Undefined stands for an unknown worker. */
+  readonly missed: ReadonlyMap<string | undefined, number>;
 }
 
 const BROKEN_KEPT = 1_000;
+const MISSED_KEPT = 10_000;
 
 /** Known as far as the log has been read. */
 export interface LogFacts {
@@ -72,6 +76,7 @@ export class LogEvents implements LogStream {
   #timed: number | undefined;
   readonly #broken: number[] = [];
   #unread: LogSummary['unread'] = { count: 0 };
+  readonly #missed = new Map<string | undefined, number>();
   #hourTwice: Nanos | undefined;
   readonly permits = new Map<string, number>();
   readonly offsets: ZoneChange[] = [];
@@ -92,6 +97,7 @@ export class LogEvents implements LogStream {
       isInOrder,
       broken: this.#broken,
       unread: this.#unread,
+      missed: this.#missed,
       ...(late && { late }),
       ...(this.#hourTwice !== undefined && { hourTwice: this.#hourTwice }),
       ...(backwards && { backwards }),
@@ -137,7 +143,7 @@ export class LogEvents implements LogStream {
     if (format === 'monitor') return new MonitorReader(output);
     if (format === 'jepsen') return new JepsenReader(output);
     if (format === 'operations') return recordReader(layout, this.#times, operationReader(output));
-    const reader = recordReader(layout, this.#times, this.#recordsTo(output), asked.enter === undefined ? undefined : /./);
+    const reader = recordReader(layout, this.#times, this.#recordsTo(), asked.enter === undefined ? undefined : /./);
     const [first] = roles;
     if (
       !first ||
@@ -176,7 +182,24 @@ export class LogEvents implements LogStream {
     else this.#untimed ??= line;
   }
 
-  #recordsTo({ add }: ReaderOutput): SeeRecord {
+  #noteUnread(record: LogRecord, line: number): void {
+    const broken = record[ADDED.broken];
+    const isAboutLock = broken === undefined ? record[ADDED.change] !== undefined : mentionsLock(broken);
+    if (isAboutLock) this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
+    const {
+      roles: [roles],
+      asked,
+    } = this.#reading;
+    if (!roles || (asked.enter !== undefined && broken === undefined) || isRefused(record)) return;
+    const mayBeEvent =
+      record[roles.change] === undefined ? isAboutLock : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
+    if (!mayBeEvent) return;
+    // An explicit line is never a mere repetition of a vague one, whoever wrote it.
+    const who = broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
+    if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
+  }
+
+  #recordsTo(): SeeRecord {
     const { roles, asked } = this.#reading;
     const applyAsked = askedRoles(asked);
     return (record, line, text) => {
@@ -184,8 +207,7 @@ export class LogEvents implements LogStream {
       record[ADDED.file] = writerOf(this.#source.name);
       const [event] = roles.flatMap((one) => eventIn(record, one) ?? []);
       if (!event) {
-        if (record[ADDED.change] !== undefined || record[ADDED.broken] !== undefined)
-          this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
+        this.#noteUnread(record, line);
         return;
       }
       const { type, who, key, time } = event;
@@ -193,7 +215,8 @@ export class LogEvents implements LogStream {
       if (type === 'enter' && permits > 1) this.permits.set(key, permits);
       const at = time === undefined ? undefined : this.#timeIn(time);
       this.#noteTime(line, at !== undefined);
-      add({ type, who, key, line, at: at ?? 0 });
+      this.#matched += 1;
+      for (const name of itemsOf(record, key)) this.#order.add({ type, who, key: name, line, at: at ?? 0 });
     };
   }
 }
@@ -206,7 +229,7 @@ interface RecordEvent {
 }
 
 const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
-  const type = changeIn(record, roles.change) ?? (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
+  const type = lockChangeIn(record, roles) ?? (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
   if (!type || (type === 'enter' && isRefused(record))) return undefined;
   return {
     type: type === 'exit' && isRefused(record) ? 'left' : type,

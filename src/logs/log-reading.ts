@@ -7,15 +7,26 @@ import type { Nanos } from '../model/time.ts';
 import { type AskedRoles, askedRoles } from './asked-roles.ts';
 import { withoutCopies } from './copied-lines.ts';
 import { lineIn } from './line-reader.ts';
-import { isVaguelyNamed, keyField, possibleKeyField, wholeKey } from './lock-names.ts';
-import { changeInField } from './lock-words.ts';
+import { isVaguelyNamed, keyField, lockNamesIn, possibleKeyField, wholeKey } from './lock-names.ts';
+import { changeInField, isVague, MAY_BE_EXPLICIT, MAY_TELL } from './lock-words.ts';
 import { ADDED, type LogRecord } from './log-record.ts';
 import { type LogSource, writerOf } from './log-sources.ts';
 import { type Epoch, type LogTime, LogTimes } from './log-times.ts';
 import { isJepsen, isOperation } from './operations.ts';
 import { delimiterOf, type Layout, recordReader } from './record-reader.ts';
 import { MONITOR_LINE } from './redis-monitor.ts';
-import { changeField, changeIn, type Roles, type Sample, sharedPrefix, timeField, whoFields, whoIn } from './roles.ts';
+import {
+  changeField,
+  changeIn,
+  explicitChanges,
+  lockChangeIn,
+  type Roles,
+  type Sample,
+  sharedPrefix,
+  timeField,
+  whoFields,
+  whoIn,
+} from './roles.ts';
 
 export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
 
@@ -42,6 +53,8 @@ export interface LogReading {
 
 const HEAD_LINES = 40;
 const SAMPLES = 400;
+/** After this many vague entries, such as `got request`, the search for explicit ones ends. */
+const MOST_VAGUE = 20_000;
 
 interface Recognised {
   readonly format: Format;
@@ -67,12 +80,26 @@ interface SampledLog extends Recognised {
   readonly times: LogTimes;
 }
 
-const isAboutLock = (record: LogRecord): boolean =>
-  record[ADDED.asked.change] !== undefined ||
-  record[ADDED.change] !== undefined ||
-  record[ADDED.vagueChange] !== undefined ||
-  isOperation(record) ||
-  Object.values(record).some((value) => changeInField(value) !== undefined);
+/** `vague`: the entry has a verb such as `acquired`, and does not say that it is about a lock. */
+const wordingOf = (record: LogRecord): 'explicit' | 'vague' | undefined => {
+  if (record[ADDED.asked.change] !== undefined || record[ADDED.change] !== undefined || isOperation(record)) return 'explicit';
+  const values = Object.entries(record).filter(
+    ([name, value]) => name !== ADDED.vagueChange && name !== ADDED.file && changeInField(value),
+  );
+  if (values.some(([, value]) => !isVague(value))) return 'explicit';
+  return values.length > 0 || record[ADDED.vagueChange] !== undefined ? 'vague' : undefined;
+};
+
+/** Where logs say explicitly that locks were acquired and released, a vague entry counts only if it names one of these locks. */
+const withoutNoise = (logs: readonly SampledLog[]): readonly SampledLog[] => {
+  const explicit = new Set(logs.flatMap(({ records }) => records.filter((record) => wordingOf(record) === 'explicit')));
+  const samples = [...explicit].map((record) => ({ log: 0, record }));
+  const changes = explicitChanges(samples, changeField(samples) ?? '');
+  if (!changes.includes('enter') || !changes.includes('exit')) return logs;
+  const locks = new Set([...explicit].flatMap(lockNamesIn));
+  const counts = (record: LogRecord): boolean => explicit.has(record) || lockNamesIn(record).some((name) => locks.has(name));
+  return logs.map((log) => ({ ...log, records: log.records.filter(counts) }));
+};
 
 const sample = async (source: LogSource, asked: AskedRoles, zone: string | undefined): Promise<SampledLog> => {
   const head: string[] = [];
@@ -93,21 +120,25 @@ const sample = async (source: LogSource, asked: AskedRoles, zone: string | undef
   }
   if (recognised.format === 'jepsen') return { ...recognised, records, times };
   const applyAsked = askedRoles(asked);
+  const seen = { explicit: 0, vague: 0 };
   const reader = recordReader(
     recognised.layout,
     times,
     (record, _, text) => {
       applyAsked?.(record, text);
       record[ADDED.file] = writerOf(source.name);
-      if (records.length < SAMPLES && (asked.enter === undefined ? isAboutLock(record) : record[ADDED.asked.change] !== undefined))
-        records.push(record);
+      if (seen.explicit >= SAMPLES || (asked.enter !== undefined && record[ADDED.asked.change] === undefined)) return;
+      const wording = wordingOf(record);
+      if (!wording) return;
+      seen[wording] += 1;
+      if (seen[wording] <= SAMPLES) records.push(record);
     },
-    asked.enter === undefined ? undefined : /./,
+    asked.enter === undefined ? { test: (text) => (seen.vague < SAMPLES ? MAY_TELL : MAY_BE_EXPLICIT).test(text) } : /./,
   );
   const lines = new LineSplitter((bytes, from, to, end) => reader.see(bytes, from, to, end));
   for await (const chunk of source.open()) {
     lines.push(chunk);
-    if (records.length >= SAMPLES) break;
+    if (seen.explicit >= SAMPLES || seen.vague >= MOST_VAGUE) break;
   }
   lines.end();
   reader.end?.();
@@ -126,16 +157,16 @@ export const readingsOf = async (
     ...(enter !== undefined && { enter }),
     ...(exit !== undefined && { exit }),
   };
-  const logs: SampledLog[] = [];
-  for (const source of sources) logs.push(await sample(source, asked, zone));
+  const sampled: SampledLog[] = [];
+  for (const source of sources) sampled.push(await sample(source, asked, zone));
+  const logs = withoutNoise(sampled);
   checkAsked(asked, logs);
   const distinct = withoutCopies(logs);
   const together = allRolesOf(distinct ?? logs);
-  const isOneFormat = logs.every(
-    (log) => log.format !== 'records' || log.records.some((record) => together.some(({ change }) => record[change] !== undefined)),
-  );
+  const isOneFormat = logs.every((log) => log.format !== 'records' || fits(log, together));
   return logs.map((log): LogReading => {
-    const roles = isOneFormat ? together : allRolesOf([log]);
+    const shared = together.filter(({ change }) => log.records.some((record) => record[change] !== undefined));
+    const roles = isOneFormat && shared.length > 0 ? shared : allRolesOf([log]);
     const time = firstTimeOf(log, roles[0]);
     return {
       format: log.format,
@@ -153,6 +184,16 @@ export const readingsOf = async (
       precision: time?.precision ?? 1,
     };
   });
+};
+
+/** Whether a log can be read with the roles that were found for all logs together: it has their fields, or none of its own. */
+const fits = (log: SampledLog, shared: readonly Roles[]): boolean => {
+  const own = rolesOf([log]);
+  const has = (field: string | undefined): boolean => field !== undefined && log.records.some((record) => record[field] !== undefined);
+  return (
+    !own ||
+    shared.some((roles) => has(roles.change) && (['key', 'time'] as const).every((role) => own[role] === undefined || has(roles[role])))
+  );
 };
 
 /** @throws UsageError if no lock event has the field that names the worker or the lock */
@@ -187,7 +228,8 @@ const rolesOf = (logs: readonly SampledLog[]): Roles | undefined => {
   const { asked } = ADDED;
   const change = isAsked(asked.change) ? asked.change : changeField(all);
   if (change === undefined) return undefined;
-  const events = all.filter(({ record }) => changeIn(record, change) !== undefined);
+  const explicit = explicitChanges(all, change);
+  const events = all.filter(({ record }) => lockChangeIn(record, { change, explicit }) !== undefined);
   const time = isAsked(asked.time) ? asked.time : timeField(events, (value) => new LogTimes().read(value) !== undefined);
   const millisOf = ({ record, times }: (typeof events)[number]): number => times.read(record[time ?? ''] ?? '')?.millis ?? 0;
   const inOrder = events
@@ -203,6 +245,7 @@ const rolesOf = (logs: readonly SampledLog[]): Roles | undefined => {
   const possibleKey = whole === 'may be one' ? ADDED.wholeKey : vague;
   return {
     change,
+    explicit,
     ...(key !== undefined && { key }),
     ...(possibleKey !== undefined && { possibleKey }),
     who,

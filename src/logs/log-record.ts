@@ -25,6 +25,8 @@ export const ADDED = {
   leading: 'its leader',
   /** Set if it says that a lock could not be released. */
   refused: 'its refusal',
+  /** The values that were lists, one a line. */
+  lists: 'its lists',
   heading: 'the heading above it',
   file: 'its file',
   /** The line, if it is no whole object in JSON and should be one. */
@@ -66,6 +68,10 @@ const objectIn = (
   return object && { object, before: text.slice(0, from) };
 };
 
+/** The items of a value that was a list, or else the value. */
+export const itemsOf = (record: LogRecord, value: string): readonly string[] =>
+  record[ADDED.lists]?.split('\n').includes(value) ? value.split(',') : [value];
+
 /** Turns entries of one log into records. */
 export class RecordMaker {
   readonly #times: LogTimes;
@@ -91,7 +97,10 @@ export class RecordMaker {
   #collect(value: unknown, path: string, record: LogRecord, depth: number): void {
     if (value === null || value === undefined) return;
     if (typeof value === 'object') {
-      if (Array.isArray(value) && value.every((one) => typeof one !== 'object')) record[path] = value.join(',');
+      if (Array.isArray(value) && value.every((one) => typeof one !== 'object')) {
+        record[path] = value.join(',');
+        if (value.length > 1) record[ADDED.lists] = `${record[ADDED.lists] ?? ''}${record[path]}\n`;
+      }
       if (depth === 0 || Array.isArray(value)) return;
       for (const [name, inner] of Object.entries(value)) this.#collect(inner, path === '' ? name : `${path}.${name}`, record, depth - 1);
       return;

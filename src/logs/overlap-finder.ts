@@ -32,8 +32,9 @@ export interface LoggedOverlap {
 /**
  * Why an overlap remains uncertain. `close`: it is shorter than clocks may differ. `coarse`: times are too coarse. `no-exit`: the log does not say when the earlier
  * one left. `twice`: a worker entered twice without leaving. `no-enter`: a worker left that had not entered.
+ * `unnamed`: a hold without the name of its lock met one with a name.
  */
-export type DoubtKind = 'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter';
+export type DoubtKind = 'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter' | 'unnamed';
 
 export interface Doubt {
   readonly kind: DoubtKind;
@@ -104,6 +105,8 @@ export class OverlapFinder {
   readonly #doubts = new Map<DoubtKind, Doubt>();
   readonly overlaps: LoggedOverlap[] = [];
   readonly #drawn: OpenHold[] = [];
+  /** The open holds of all locks. Kept only once a line lacks the name of its lock, so that other logs do not pay for it. */
+  #allOpen: Set<OpenHold> | undefined;
   #drawnAfter = 0;
   overlapCount = 0;
   /** Some overlaps were not counted. */
@@ -134,7 +137,7 @@ export class OverlapFinder {
   }
 
   see(type: LogEventType, who: string, named: string, line: LogLine, until: Nanos): void {
-    const taken = named === '' && (type !== 'enter' || this.#options.hasNames) ? this.#onlyKeyOf(who) : undefined;
+    const taken = named === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
     const key = taken ?? named;
     const state = this.#stateOf(key);
     // A second line about the same grant, without the lock's name.
@@ -170,8 +173,18 @@ export class OverlapFinder {
 
   /** Some programs do not say which lock they release. It is clear if the worker has only one. */
   #onlyKeyOf(who: string): string | undefined {
-    const keys = [...this.#keys].flatMap(([key, { open }]) => (open.some((hold) => hold.who === who) ? [key] : []));
-    return keys.length === 1 ? keys[0] : undefined;
+    this.#allOpen ??= new Set([...this.#keys.values()].flatMap(({ open }) => open));
+    const own = [...this.#allOpen].filter((hold) => hold.who === who);
+    return own.length === 1 ? own[0]?.key : undefined;
+  }
+
+  /** A hold without a name may be of any lock. */
+  #trackUnnamed(hold: OpenHold, allOpen: Set<OpenHold>): void {
+    const isUnnamed = hold.key === '';
+    const others = isUnnamed ? [...allOpen].filter(({ key }) => key !== '') : this.#stateOf('').open;
+    const other = others.find(({ who }) => who !== hold.who);
+    if (other) this.#doubt('unnamed', isUnnamed ? [hold, other] : [other, hold]);
+    allOpen.add(hold);
   }
 
   /** The same line stands in two logs, such as one of a worker and one of all. */
@@ -208,6 +221,7 @@ export class OverlapFinder {
       if (this.#chronology.isTie(latest.exit, line)) this.#doubt('coarse', [latest, hold]);
       else if (!others) this.#handOver(latest, latest.exit, hold);
     }
+    if (this.#allOpen) this.#trackUnnamed(hold, this.#allOpen);
     state.open.push(hold);
     state.enters += 1;
     if (others && others.length >= this.#options.permitsOf(key)) this.#meet(hold, others);
@@ -264,6 +278,7 @@ export class OverlapFinder {
 
   #end(state: KeyState, hold: OpenHold): void {
     hold.hasEnded = true;
+    this.#allOpen?.delete(hold);
     state.open.splice(state.open.indexOf(hold), 1);
     for (const encounter of hold.encounters ?? []) {
       encounter.open -= 1;

@@ -11,7 +11,9 @@ export type Layout = (typeof LAYOUTS)[number];
 /** `text`: the entry as it stands in the log. */
 export type SeeRecord = (record: LogRecord, line: number, text: string) => void;
 
-export const recordReader = (layout: Layout, times: LogTimes, see: SeeRecord, mayTell = MAY_TELL): LineReader => {
+type LineFilter = Pick<RegExp, 'test'>;
+
+export const recordReader = (layout: Layout, times: LogTimes, see: SeeRecord, mayTell: LineFilter = MAY_TELL): LineReader => {
   const maker = new RecordMaker(times);
   if (layout === 'table') return new TableReader(maker, see);
   return layout === 'objects' ? new ObjectReader(maker, see) : new TextReader(maker, see, mayTell);
@@ -24,11 +26,11 @@ class TextReader implements LineReader {
   readonly #maker: RecordMaker;
   readonly #see: SeeRecord;
   /** A quick look: most lines of most logs are about something else. */
-  readonly #mayTell: RegExp;
+  readonly #mayTell: LineFilter;
   #line = 0;
   #heading: string | undefined;
 
-  constructor(maker: RecordMaker, see: SeeRecord, mayTell: RegExp) {
+  constructor(maker: RecordMaker, see: SeeRecord, mayTell: LineFilter) {
     this.#maker = maker;
     this.#see = see;
     this.#mayTell = mayTell;

@@ -1,11 +1,13 @@
 /** Finds out which fields of a log say who did what to which lock, and when. */
-import { type Change, changeInMessage } from './lock-words.ts';
+import { type Change, changeInMessage, isVague } from './lock-words.ts';
 import { ADDED, type LogRecord, WORDS } from './log-record.ts';
 
 /** Plain data, so that another thread can read the rest of the log. */
 export interface Roles {
   /** The field that says `acquired` or `released`. */
   readonly change: string;
+  /** The changes that this log states explicitly. Vague words for them, such as `got request`, are about something else. */
+  readonly explicit: readonly Change[];
   /** Undefined if the log is about one lock. */
   readonly key?: string;
   /** Together they name a worker. Empty if nothing in the log does. */
@@ -46,6 +48,8 @@ const OUTCOMES = words('ok success succeeded acquired granted result outcome sta
 
 const REFUSED = /^(?:false|0|no|fail|failed|failure|denied|refused|rejected|timeout|busy|error)$/i;
 
+export const namesWorker = (field: string): boolean => rankIn([...WORKERS, ...HOSTS, ...PROCESSES, ...THREADS], field) !== -1;
+
 export const isOutcome = (field: string): boolean => !field.includes(' ') && rankIn(OUTCOMES, field) !== -1;
 
 /** Whether another field says that nothing has changed: `"event":"acquire","ok":false`. */
@@ -71,11 +75,11 @@ export const changeField = (samples: readonly Sample[]): string | undefined => {
   const most = Math.max(...[...counts.values()].map(worthOf));
   // A few broken lines do not make a sentence better than a field.
   const worth = (count: { enter: number; exit: number }): number => (worthOf(count) >= USUAL * most ? most : worthOf(count));
-  const isVague = (name: string): number => Number(name === ADDED.vagueChange);
+  const isVerbOnly = (name: string): number => Number(name === ADDED.vagueChange);
   const isAdded = (name: string): number => Number(name === ADDED.change);
   const [best] = [...counts].toSorted(
     ([one, its], [other, others]) =>
-      isVague(one) - isVague(other) || worth(others) - worth(its) || isAdded(one) - isAdded(other) || its.length - others.length,
+      isVerbOnly(one) - isVerbOnly(other) || worth(others) - worth(its) || isAdded(one) - isAdded(other) || its.length - others.length,
   );
   return best?.[0];
 };
@@ -86,6 +90,16 @@ export const changeIn = (record: LogRecord, field: string): Change | undefined =
   if (field === ADDED.change || field === ADDED.vagueChange || field === ADDED.asked.change) return value as Change;
   return changeInMessage(value);
 };
+
+/** The change that an entry states, unless its words are vaguer than those with which this log states it. */
+export const lockChangeIn = (record: LogRecord, roles: Pick<Roles, 'change' | 'explicit'>): Change | undefined => {
+  const change = changeIn(record, roles.change);
+  return change && roles.explicit.includes(change) && isVague(record[roles.change] ?? '') ? undefined : change;
+};
+
+export const explicitChanges = (samples: readonly Sample[], field: string): Change[] => [
+  ...new Set(samples.flatMap(({ record }) => (isVague(record[field] ?? '') ? [] : (changeIn(record, field) ?? [])))),
+];
 
 interface NamedOptions {
   readonly isValid?: (value: string) => boolean;

@@ -46,6 +46,12 @@ export class LogWords {
     return count === 1 ? text : `${text} The same is true of ${plural(count - 1, 'other hold')}.`;
   }
 
+  missed(line: LogLine): string {
+    return asSentence(
+      `${this.where(line)} may be a lock event, but it is cut off or written differently from the others. Repair it, or name the lines that count with --enter and --exit.`,
+    );
+  }
+
   /** The shortest time between two holders. */
   get closest(): string | undefined {
     const { finder, chronology } = this.#judged;
@@ -129,6 +135,8 @@ export class LogWords {
         return `${who} entered${key} (${enter}), and no line says that it had left when ${second?.who} came (${next}). If it crashed there, its log cannot tell how long it was inside.`;
       case 'twice':
         return `${who} entered${key} (${enter}) and again (${next}), and had not left. A line is missing; or several threads share that name, and --who can name a field that tells them apart; or the lock can be taken twice.`;
+      case 'unnamed':
+        return `Some lines name their lock, and ${enter} does not: ${who} may have had ${second?.key} while ${second?.who} had it (${next}). Say where the name is with --key; or --key '' if there is one lock.`;
       case 'no-enter':
         return `${who} left${key} (${exit}), and no line says when it had entered: others were there before.`;
     }

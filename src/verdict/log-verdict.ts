@@ -1,9 +1,10 @@
 /** Comes to a verdict on logs that people have, in the form that a run's has. */
 import type { LogLine } from '../logs/chronology.ts';
 import type { JudgedLogs } from '../logs/judge-logs.ts';
+import { writerOf } from '../logs/log-sources.ts';
 import type { LoggedHold, LoggedOverlap } from '../logs/overlap-finder.ts';
 import { type Expectation, OVERLAP_CLASSES } from '../model/expectation.ts';
-import { duration, plural } from '../model/phrases.ts';
+import { duration, list, plural } from '../model/phrases.ts';
 import { millis } from '../model/time.ts';
 import type { CheckResult, Finding, Quote, RunResult } from '../model/verdict.ts';
 import { type DecidingCheck, judge } from './judge.ts';
@@ -18,7 +19,8 @@ export interface LogVerdictOptions {
 }
 
 /** Every line that a verdict quotes. */
-export const quotedLines = ({ finder, repeats, logs, disorder }: JudgedLogs): LogLine[] => [
+export const quotedLines = ({ finder, repeats, logs, disorder, missed }: JudgedLogs): LogLine[] => [
+  ...missed,
   ...(disorder && 'lines' in disorder ? disorder.lines : []),
   ...logs.flatMap(({ late }, log) => (late ? [lateLine(log, late)] : [])),
   ...finder.overlaps.flatMap(linesOfOverlap),
@@ -160,7 +162,22 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
     ];
   return [
     ...finder.doubts.map((doubt) => find(words.doubt(doubt), doubt.holds.flatMap(linesOfHold))),
-    ...oneSided(judged).map((text) => find(text, [])),
+    ...judged.missed.map((line) => find(words.missed(line), [line])),
+    ...[...unreadLogs(judged), ...oneSided(judged)].map((text) => find(text, [])),
+  ];
+};
+
+/** A log without a lock event may be of a program that has other words for them. */
+const unreadLogs = ({ logs }: JudgedLogs): string[] => {
+  const understood = new Set(logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])));
+  const names = logs.flatMap(({ name, reading, matched, unread }) =>
+    matched > 0 || reading.firstLine === '' || reading.asked.enter !== undefined || (understood.has(writerOf(name)) && unread.count === 0)
+      ? []
+      : name,
+  );
+  if (understood.size === 0 || names.length === 0) return [];
+  return [
+    `No line of ${list(names)} was read as a lock event. Leave out the logs of workers that never had the lock, or name the lines that count with --enter and --exit.`,
   ];
 };
 

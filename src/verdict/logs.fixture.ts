@@ -59,3 +59,10 @@ export const verdictOn = async (logs: readonly LogSource[], options: JudgeLogsOp
 
 export const verdictOnLines = (lines: readonly string[], options?: JudgeLogsOptions): Promise<RunResult> =>
   verdictOn([logSource('service.log', `${lines.join('\n')}\n`)], options);
+
+/** The exit code for these logs, which are called `a.log`, `b.log` and so on, and the reasons given for it. */
+export const answerOn = async (logs: readonly (readonly string[])[], options?: JudgeLogsOptions): Promise<string> => {
+  const sources = logs.map((lines, index) => logSource(`${'abcdef'[index]}.log`, lines.join('\n')));
+  const { exitCode, outcome, doubts } = await verdictOn(sources, options);
+  return `${exitCode}: ${[...outcome, ...doubts].join(' ')}`;
+};

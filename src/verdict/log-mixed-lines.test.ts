@@ -1,0 +1,80 @@
+/** Real logs are mostly about other things than locks, and each program has its own words. */
+import { describe, expect, it } from 'vitest';
+import { isoDate } from '../model/time.ts';
+import { answerOn, NOON } from './logs.fixture.ts';
+
+const ORDERS = { lock: 'orders' };
+const text = (second: number, message: string): string => `${isoDate(NOON + 1_000 * second)} INFO ${message}`;
+const json = (second: number, hostname: string, fields: object): string =>
+  JSON.stringify({ time: NOON + 1_000 * second, hostname, ...fields });
+const hold = (who: string, from: number, to: number, fields: object = ORDERS, message = 'msg'): [string, string] => [
+  json(from, who, { ...fields, [message]: 'lock acquired' }),
+  json(to, who, { ...fields, [message]: 'lock released' }),
+];
+/** w0 and w1 take turns: one enters every 10 s, for 8 s. */
+const turns = (count: number, fields: object = ORDERS): string[] =>
+  Array.from({ length: count }, (_, turn) => hold(`w${turn % 2}`, 10 * turn, 10 * turn + 8, fields)).flat();
+
+describe('lines about other things', () => {
+  it.each([
+    ['got request', 'returned response', {}],
+    ['connection acquired', 'connection released', {}],
+    ['connection acquired', 'connection released', { request: { id: 1 } }],
+    ['got 5 rows', '3 rows left', ORDERS],
+  ])('are no holds: %s, %s, %j', async (begin, end, fields) => {
+    const noise = [begin, begin, end, end].map((msg, index) => json(1 + index, `w${index % 2}`, { ...fields, msg }));
+    expect(await answerOn([[...turns(2), ...noise].toSorted()])).toMatch(/^0: 2 holds/);
+  });
+
+  it('do not hide the lock, however many come first', async () => {
+    const noise = Array.from({ length: 30_000 }, (_, index) =>
+      text(index, `w${Math.floor(index / 2) % 2} ${index % 2 === 0 ? 'acquired' : 'released'} connection`),
+    );
+    const overlap = ['w0 acquired', 'w1 acquired', 'w0 released', 'w1 released'].map((did, index) =>
+      text(40_000 + index, `${did} lock orders`),
+    );
+    expect(await answerOn([[...noise, ...overlap]])).toMatch(/^1: w0 and w1 were both in the critical section of orders/);
+  });
+
+  it('are told from lines that name the lock without calling it one', async () => {
+    expect(await answerOn([turns(2), [text(2, 'w2 acquired orders'), text(4, 'w2 released orders')]])).toMatch(/^1: w0 and w2/);
+  });
+});
+
+describe('what was not understood prevents a pass', () => {
+  it('a whole log, unless the user has said which lines count', async () => {
+    const logs = [turns(2), [text(2, 'w2 BEGIN orders'), text(4, 'w2 END orders')]];
+    expect(await answerOn(logs)).toMatch(/^3: No line of b\.log was read as a lock event/);
+    expect(await answerOn(logs, { enter: 'acquired', exit: 'released' })).toMatch(/^0/);
+  });
+
+  it.each([
+    ['a worker that joins late, with other fields', hold('w2', 2, 4, ORDERS, 'message')],
+    ['a worker with other words', [json(2, 'w2', { ...ORDERS, msg: 'entered job' }), json(4, 'w2', { ...ORDERS, msg: 'left job' })]],
+    ['a line that is cut', [hold('w1', 2, 4)[0].slice(0, -3)]],
+  ])('%s', async (_, lines) => {
+    expect(await answerOn([[...turns(300), ...lines]])).toMatch(/^3: Line 601 may be a lock event/);
+  });
+});
+
+describe('the name of a lock', () => {
+  it.each([2, 20])('may be in another field in each log (%i holds in the first)', async (count) => {
+    expect(await answerOn([turns(count), hold('w2', 2, 4, { resource: 'orders' })])).toMatch(/^1: w0 and w2 .* of orders/);
+    expect(await answerOn([turns(count), hold('w2', 2, 4, { resource: 'invoices' })])).toMatch(/^0/);
+  });
+
+  it('is asked for where one worker leaves it out', async () => {
+    expect(await answerOn([[...turns(20), ...hold('w2', 2, 4, {})]])).toMatch(/^3: Some lines name their lock, and line 41 does not/);
+  });
+
+  it('is asked for where two holds differ in an unknown field', async () => {
+    expect(await answerOn([hold('a', 1, 3, { orderId: 11 }), hold('b', 2, 4, { orderId: 12 })])).toMatch(/^3: .*orderId may name it/);
+    expect(await answerOn([hold('a', 1, 3, { worker: 'x' }), hold('b', 2, 4, { worker: 'y' })])).toMatch(/^1/);
+  });
+
+  it('may be a list, as Redlock takes several resources at once', async () => {
+    const logs = [turns(2, { resources: ['orders'] }), hold('w2', 2, 4, { resources: ['stock', 'orders'] })];
+    expect(await answerOn(logs)).toMatch(/^1: w0 and w2 .* of orders /);
+    expect(await answerOn(logs, { key: 'resources' })).toMatch(/^1/);
+  });
+});
