@@ -149,6 +149,7 @@ export class OverlapFinder {
       const own = state.open.findLast((hold) => hold.who === who);
       if (!own) return;
       if (type === 'extend') own.leaseEnd = until;
+      else if (type === 'abandon') this.#end(state, own);
       else if (type === 'inside') {
         own.seen = line;
         this.exits += 1;

@@ -6,7 +6,7 @@ import { type Nanos, nanos } from '../model/time.ts';
 import { type LineReader, lineIn, type Moment, type ReaderOutput } from './line-reader.ts';
 
 /** `1772619302.120000 [0 127.0.0.1:50101] "SET" "lock:orders" …` */
-export const MONITOR_LINE = /^\+?(\d{10}\.\d+) \[(\d+) ([^\]]+)\] "/;
+export const MONITOR_LINE = /^\+?(\d{10}\.\d+) \[(\d+) (.+?)\] "/;
 const WORD = /"((?:[^"\\]|\\.)*)"/g;
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -83,7 +83,8 @@ export class MonitorReader implements LineReader {
       // It asks again, so it had not got the lock: somebody had it since before the first line.
       this.#tell('undo', key, current.who, moment);
     } else if (current) this.#lose(key, current);
-    this.#forget(key, ({ who }) => who === lock.who, moment);
+    // A new attempt shows that the earlier work is over, and not that it lasted until now.
+    this.#forget(key, ({ who }) => who === lock.who, moment, 'abandon');
     this.#locks.set(key, lock);
     this.#output.add({ type: 'enter', who: lock.who, key, ...moment, ...(lock.until !== NEVER && { until: lock.until }) });
   }
@@ -104,21 +105,21 @@ export class MonitorReader implements LineReader {
     }
   }
 
-  #conclude({ client, moment, tokens, commands }: Script, key: string): void {
+  #conclude(script: Script, key: string): void {
+    const { client, moment, tokens, commands } = script;
     const all = commands.filter(([, name = '']) => key.endsWith(name));
     const did = (...names: readonly string[]): readonly string[] | undefined => all.find(([name = '']) => names.includes(name));
     const lock = this.#locks.get(key);
     const isOwn = lock !== undefined && tokens.includes(lock.token);
     const [, , field = '', by = '1'] = did('HINCRBY', 'HSET') ?? [];
     if (did('DEL', 'UNLINK')) {
-      this.#locks.delete(key);
-      if (lock && isOwn) this.#tell('exit', key, lock.who, moment);
-      else if (lock) this.#lose(key, lock);
-      this.#forget(key, ({ token }) => tokens.includes(token), moment);
-    } else if (did('SET') && !isOwn) {
+      this.#release(key, script, did('GET') !== undefined);
+    } else if (did('SET')) {
       const [, , token = '', ...options] = did('SET') ?? [];
-      this.#grant(key, { who: client, token, until: leaseEnd(options, moment.at) }, moment);
-    } else if (field !== '' && by === '1' && !lock) {
+      const until = leaseEnd(options, moment.at);
+      if (!isOwn) this.#grant(key, { who: client, token, until }, moment);
+      else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) this.#extend(key, lock, moment, until - moment.at);
+    } else if (field !== '' && by === '1' && (!lock || lock.until <= moment.at)) {
       const [, , lease] = did('PEXPIRE') ?? [];
       this.#grant(key, { who: field, token: field, until: lease === undefined ? NEVER : moment.at + nanos(Number(lease)) }, moment);
     } else if (lock && isOwn && did('PEXPIRE', 'EXPIRE')) {
@@ -127,19 +128,33 @@ export class MonitorReader implements LineReader {
     } else this.#forget(key, ({ token }) => tokens.includes(token), moment); // a release that came too late
   }
 
+  /** A script has deleted the key. `hasCompared`: it read the token first. */
+  #release(key: string, { client, moment, tokens }: Script, hasCompared: boolean): void {
+    const isReleased = ({ token }: Lock): boolean => tokens.includes(token);
+    const lock = this.#locks.get(key);
+    this.#locks.delete(key);
+    if (lock && isReleased(lock)) this.#tell('exit', key, lock.who, moment);
+    else if (lock && hasCompared && !this.#former.get(key)?.some(isReleased)) {
+      // The key had another token, so the presumed grant was a refusal.
+      this.#tell('undo', key, lock.who, moment);
+      this.#tell('exit', key, client, moment);
+    } else if (lock) this.#lose(key, lock);
+    this.#forget(key, isReleased, moment);
+  }
+
   #lose(key: string, lock: Lock): void {
     this.#former.set(key, [...(this.#former.get(key) ?? []), lock]);
   }
 
-  #forget(key: string, which: (lock: Lock) => boolean, moment: Moment): void {
+  #forget(key: string, which: (lock: Lock) => boolean, moment: Moment, type: 'left' | 'abandon' = 'left'): void {
     const former = this.#former.get(key) ?? [];
-    for (const lock of former.filter(which)) this.#tell('left', key, lock.who, moment);
+    for (const lock of former.filter(which)) this.#tell(type, key, lock.who, moment);
     const others = former.filter((lock) => !which(lock));
     if (others.length > 0) this.#former.set(key, others);
     else this.#former.delete(key);
   }
 
-  #tell(type: 'exit' | 'left' | 'undo', key: string, who: string, moment: Moment): void {
+  #tell(type: 'exit' | 'left' | 'undo' | 'abandon', key: string, who: string, moment: Moment): void {
     this.#output.add({ type, who, key, ...moment });
   }
 }
