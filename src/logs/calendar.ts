@@ -62,8 +62,8 @@ const UNITS: Readonly<Record<string, readonly [length: Millis, word: string, wit
 
 /** `1d`, `15m`. @throws UsageError */
 export const parsePeriod = (typed: string): Period => {
-  const [, count = '1', unit = ''] = /^(\d*)\s*([mhdw])/i.exec(typed.trim()) ?? [];
-  const [length, word, within] = UNITS[unit.toLowerCase()] ?? [];
+  const [, count = '1', unit = ''] = /^(\d*)\s*(m(?:in(?:ute)?s?)?|h(?:rs?|ours?)?|d(?:ays?)?|w(?:eeks?)?)$/i.exec(typed.trim()) ?? [];
+  const [length, word, within] = UNITS[unit.charAt(0).toLowerCase()] ?? [];
   const number = Number(count || 1);
   if (length === undefined || word === undefined || within === undefined || number < 1 || within % number !== 0)
     throw new UsageError(`--once-per ${typed}: no part of the calendar`, { hint: 'Such as 1m, 15m, 1h, 1d or 1w.' });

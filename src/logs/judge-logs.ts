@@ -7,6 +7,7 @@ import { Chronology, type LogLine, type TimedLog } from './chronology.ts';
 import { LogEvents, type LogStream, type LogSummary, type ReadOptions } from './log-events.ts';
 import { type LogReading, readingsOf } from './log-reading.ts';
 import type { LogSource } from './log-sources.ts';
+import type { Epoch } from './log-times.ts';
 import { mergeEvents } from './merge.ts';
 import { OverlapFinder } from './overlap-finder.ts';
 import { RepeatFinder } from './repeat-finder.ts';
@@ -39,7 +40,10 @@ export interface SomeNames {
 
 /** Why nothing can be said of the order of the lines of these logs. */
 export type Disorder =
-  | { readonly why: 'untimed-logs' | 'incomparable-logs'; readonly logs: readonly string[] }
+  | { readonly why: 'untimed-logs'; readonly logs: readonly string[] }
+  | { readonly why: 'incomparable-logs'; readonly logs: readonly string[]; readonly epochs: readonly Epoch[] }
+  | { readonly why: 'unread-dates'; readonly dates: readonly string[] }
+  | { readonly why: 'pasted' }
   | { readonly why: 'untimed-line'; readonly lines: readonly [untimed: LogLine, timed: LogLine] }
   /** The times count from an unknown origin, and do not agree with the order of the lines. */
   | { readonly why: 'backwards'; readonly lines: readonly [older: LogLine, newer: LogLine]; readonly by: Nanos };
@@ -72,16 +76,16 @@ const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
   return reading.format !== 'records' || reading.epoch === undefined || reading.epoch === 'unknown' ? 'line' : 'at';
 };
 
-const disorderOf = (readings: readonly LogReading[], names: readonly string[]): Disorder | undefined => {
-  const used = readings.flatMap((reading, log) =>
-    reading.roles.length > 0 || reading.format !== 'records' ? { reading, name: names[log] ?? '' } : [],
-  );
-  if (used.length < 2) return undefined;
+const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
+  const used = all.filter(({ matched }) => matched > 0);
   const logs = used.map(({ name }) => name);
-  if (used.some(({ reading }) => reading.epoch === undefined)) return { why: 'untimed-logs', logs };
-  const isOneClock = used.every(({ reading }) => reading.format === 'operations');
-  const epochs = new Set(used.map(({ reading }) => reading.epoch));
-  return epochs.size > 1 || (epochs.has('unknown') && !isOneClock) ? { why: 'incomparable-logs', logs } : undefined;
+  if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) return { why: 'untimed-logs', logs };
+  if (used.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
+  const isOneClock = used.length === 1 || used.every(({ reading }) => reading.format === 'operations');
+  const epochs = [...new Set(used.flatMap(({ reading, otherEpoch }) => [reading.epoch, otherEpoch].flatMap((epoch) => epoch ?? [])))];
+  if (epochs.length > 1 || (epochs.includes('unknown') && !isOneClock)) return { why: 'incomparable-logs', logs, epochs };
+  const dates = [...new Set(used.flatMap(({ reading }) => reading.unreadDates))];
+  return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLine(all);
 };
 
 /** @throws UsageError if a log of locks has no dates: nobody could tell its days */
@@ -166,11 +170,7 @@ const judgeBy = async (
     name: sources[log]?.name ?? '',
     reading: readings[log] as LogReading,
   }));
-  const disorder =
-    disorderOf(
-      readings,
-      sources.map(({ name }) => name),
-    ) ?? untimedLine(logs);
+  const disorder = disorderOf(logs);
   return {
     logs,
     finder,

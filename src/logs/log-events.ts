@@ -12,7 +12,7 @@ import { mentionsLock } from './lock-words.ts';
 import type { LogReading } from './log-reading.ts';
 import { ADDED, itemsOf, type LogRecord } from './log-record.ts';
 import { type LogSource, writerOf } from './log-sources.ts';
-import { LogTimes } from './log-times.ts';
+import { type Epoch, LogTimes } from './log-times.ts';
 import { JepsenReader, operationReader } from './operations.ts';
 import { recordReader, type SeeRecord } from './record-reader.ts';
 import { MonitorReader } from './redis-monitor.ts';
@@ -34,6 +34,10 @@ export interface LogSummary {
   readonly late?: LateLine;
   /** The first time of an hour that comes twice, since summer time ends. */
   readonly hourTwice?: Nanos;
+  /** Some times have this origin, which is not that of the first one. */
+  readonly otherEpoch?: Epoch;
+  /** It has dates such as 03/04/2026, and may mean another month than was read. */
+  readonly hasAmbiguousDates: boolean;
   /** The first line, in a log whose lines are in order, with a time before that of an earlier line. */
   readonly backwards?: Omit<LateLine, 'who'>;
   /** The first lock event without a time, and the first one with a time. */
@@ -77,6 +81,7 @@ export class LogEvents implements LogStream {
   readonly #broken: number[] = [];
   #unread: LogSummary['unread'] = { count: 0 };
   readonly #missed = new Map<string | undefined, number>();
+  #otherEpoch: Epoch | undefined;
   #hourTwice: Nanos | undefined;
   readonly permits = new Map<string, number>();
   readonly offsets: ZoneChange[] = [];
@@ -98,6 +103,8 @@ export class LogEvents implements LogStream {
       broken: this.#broken,
       unread: this.#unread,
       missed: this.#missed,
+      hasAmbiguousDates: this.#times.isAmbiguous,
+      ...(this.#otherEpoch && { otherEpoch: this.#otherEpoch }),
       ...(late && { late }),
       ...(this.#hourTwice !== undefined && { hourTwice: this.#hourTwice }),
       ...(backwards && { backwards }),
@@ -171,6 +178,7 @@ export class LogEvents implements LogStream {
     const time = this.#times.read(text);
     if (!time) return undefined;
     const at = (time.millis - this.#options.zero) * 1e6 + time.nanos;
+    if (time.epoch !== this.#reading.epoch) this.#otherEpoch ??= time.epoch;
     if (time.isTwice) this.#hourTwice ??= at;
     const { offset = 0 } = time;
     if (this.offsets.at(-1)?.offset !== offset) this.offsets.push({ from: at, offset });

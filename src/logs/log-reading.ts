@@ -27,6 +27,7 @@ import {
   whoFields,
   whoIn,
 } from './roles.ts';
+import { datesIn, looksPasted } from './unread-order.ts';
 
 export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
 
@@ -49,6 +50,10 @@ export interface LogReading {
   readonly firstTime?: LogTime;
   readonly epoch?: Epoch;
   readonly precision: Nanos;
+  /** Dates in the samples, if only the time of day could be read. */
+  readonly unreadDates: readonly string[];
+  /** It has no times, and seems to be several logs. */
+  readonly isPasted: boolean;
 }
 
 const HEAD_LINES = 40;
@@ -181,7 +186,9 @@ export const readingsOf = async (
         (name) => !name.includes(' ') && !name.startsWith('--'),
       ),
       ...(time && { firstTime: time, epoch: time.epoch }),
-      precision: time?.precision ?? 1,
+      precision: Math.max(time?.precision ?? 1, ...roles.flatMap((one) => coarsePrecisions(log, one))),
+      unreadDates: time?.epoch === 'daytime' ? datesIn(log.records) : [],
+      isPasted: !time && roles.some((one) => looksPasted(log.records, one)),
     };
   });
 };
@@ -262,6 +269,19 @@ const firstTimeOf = ({ format, records, times }: SampledLog, roles: Roles | unde
   const known = read.filter((time) => time !== undefined);
   const [first] = known;
   return first && { ...first, precision: Math.min(...known.map(({ precision }) => precision)) };
+};
+
+const SECOND: Nanos = 1e9;
+
+/** One worker may write whole seconds into a log in which others write fractions. One such time alone may have lost its trailing zeros. */
+const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
+  const byWorker = new Map<string, Nanos[]>();
+  for (const record of records) {
+    const time = new LogTimes().read(record[roles.time ?? ''] ?? '');
+    const who = whoIn(record, roles);
+    if (time) byWorker.set(who, [...(byWorker.get(who) ?? []), time.precision]);
+  }
+  return [...byWorker.values()].flatMap((own) => (own.length > 1 && Math.min(...own) >= SECOND ? Math.min(...own) : []));
 };
 
 /** By the fields that the libraries write unless they are told otherwise. */

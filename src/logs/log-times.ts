@@ -4,9 +4,9 @@ import { mayComeTwice, offsetIn } from './time-zone.ts';
 
 /**
  * The origin of times. Only times with the same origin can be compared. `local`: dates without a time zone. `daytime`: no date either.
- * `unknown`: numbers that are no date, such as the uptime of a machine.
+ * `yearless`: dates as syslog writes them. `unknown`: numbers that are no date, such as the uptime of a machine.
  */
-export type Epoch = 'utc' | 'local' | 'daytime' | 'unknown';
+export type Epoch = 'utc' | 'local' | 'yearless' | 'daytime' | 'unknown';
 
 export interface LogTime {
   readonly epoch: Epoch;
@@ -31,7 +31,31 @@ const HOURS = '(?<hour>\\d{1,2}):(?<minute>\\d\\d)';
 const SECONDS = ':(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?';
 const HALF = '(?:\\s?(?<half>[ap])\\.?m\\b\\.?)?';
 const CLOCK = `${HOURS}(?:${SECONDS})?${HALF}`;
-const ZONE = '(?:\\s?(?:(?<utc>Z|UTC|GMT)\\b|(?<sign>[+-])(?<hours>\\d\\d):?(?<minutes>\\d\\d)?(?!\\d)))?';
+/** Hours east of Greenwich. Names that several zones share, such as CST and IST, are left out. */
+const ZONE_NAMES = new Map(
+  Object.entries({
+    z: 0,
+    utc: 0,
+    gmt: 0,
+    cet: 1,
+    cest: 2,
+    eet: 2,
+    eest: 3,
+    msk: 3,
+    jst: 9,
+    kst: 9,
+    aest: 10,
+    aedt: 11,
+    est: -5,
+    edt: -4,
+    mst: -7,
+    mdt: -6,
+    pst: -8,
+    pdt: -7,
+  }),
+);
+const OFFSET = '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
+const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
 
 /** The first that matches is taken, wherever in the line it stands. */
 const FORMS: readonly RegExp[] = [
@@ -83,6 +107,7 @@ export class LogTimes {
   #form: RegExp | undefined;
   #unit: (typeof UNITS)[number] | 'unknown' | undefined;
   #dayFirst: boolean | undefined;
+  #hasGuessedMonth = false;
   #finest: Nanos = Number.POSITIVE_INFINITY;
   /** For times without a date: the last one, and the days that have passed since the first. */
   #latest = 0;
@@ -93,9 +118,9 @@ export class LogTimes {
     this.#zone = zone;
   }
 
-  /** A date such as 03/04/2026 may be in March or in April. */
+  /** A date such as 03/04/2026 was taken for March, and no other date has confirmed that the month comes first. */
   get isAmbiguous(): boolean {
-    return this.#form === FORMS[6] && this.#dayFirst === undefined;
+    return this.#hasGuessedMonth && this.#dayFirst !== false;
   }
 
   /** @returns undefined if the value is no time */
@@ -124,15 +149,15 @@ export class LogTimes {
     this.#form = this.#form?.test(text) ? this.#form : FORMS.find((form) => form.test(text));
     const parts = this.#form?.exec(text)?.groups;
     if (!parts) return undefined;
-    const { second, fraction = '', utc, sign } = parts;
+    const { second, fraction = '', year } = parts;
     const wall = this.#wallClock(parts);
     if (Number.isNaN(wall)) return undefined;
     const [millis, rest] = [Number(fraction.slice(0, 3).padEnd(3, '0')), Number(fraction.slice(3).padEnd(6, '0'))];
     const isDated = parts['day'] !== undefined || parts['one'] !== undefined;
-    const zoneOffset = utc !== undefined ? 0 : sign === undefined ? undefined : minutesOf(parts);
+    const zoneOffset = offsetOf(parts);
     const offset = zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
     return {
-      epoch: !isDated ? 'daytime' : offset === undefined ? 'local' : 'utc',
+      epoch: !isDated ? 'daytime' : year === undefined ? 'yearless' : offset === undefined ? 'local' : 'utc',
       millis: (isDated ? wall : this.#sameDay(wall)) + millis - (offset ?? 0) * 60_000,
       nanos: rest,
       precision: this.#precision(second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length),
@@ -160,6 +185,7 @@ export class LogTimes {
     if (one !== undefined && other !== undefined) {
       if (Number(one) > 12) this.#dayFirst = true;
       else if (Number(other) > 12) this.#dayFirst = false;
+      this.#hasGuessedMonth ||= this.#dayFirst === undefined && one !== other;
       return this.#dayFirst ? [Number(other) - 1, Number(one)] : [Number(one) - 1, Number(other)];
     }
     return [name === undefined ? Number(month ?? 1) - 1 : MONTHS.indexOf(name.toLowerCase().slice(0, 3)), Number(day ?? 1)];
@@ -195,5 +221,8 @@ export class LogTimes {
 
 const isDate = (seconds: number): boolean => seconds > EARLIEST && seconds < LATEST;
 
-const minutesOf = ({ sign, hours, minutes = '0' }: Readonly<Record<string, string | undefined>>): number =>
-  (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+/** Minutes east of Greenwich, if the time names its zone. */
+const offsetOf = ({ zoneName, sign, hours, minutes = '0' }: Readonly<Record<string, string | undefined>>): number | undefined => {
+  if (zoneName !== undefined) return 60 * (ZONE_NAMES.get(zoneName.toLowerCase()) ?? 0);
+  return sign === undefined ? undefined : (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+};

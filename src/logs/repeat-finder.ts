@@ -29,11 +29,17 @@ export class RepeatFinder {
   count = 0;
   /** The first two on either side of a boundary that are no further apart than clocks. */
   close: Repeat | undefined;
+  /** The first two that are in one period by the time zone of one of their logs, and not by that of the other. */
+  zoneDependent: Repeat | undefined;
 
   constructor(period: Period, calendar: Calendar, clockError: Nanos) {
     this.period = period;
     this.#calendar = calendar;
     this.#clockError = clockError;
+  }
+
+  #periodOf(line: LogLine): number {
+    return periodOf(this.#calendar.wallClock(line), this.period);
   }
 
   see(type: LogEventType, who: string, key: string, enter: LogLine): void {
@@ -42,10 +48,13 @@ export class RepeatFinder {
     // The same line stands in two logs, such as one of a worker and one of all.
     if (before && before.who === who && before.enter.log !== enter.log && before.enter.at === enter.at) return;
     // Each worker begins its work by its own clock.
-    const turn = { who, enter, period: periodOf(this.#calendar.wallClock(enter), this.period) };
+    const turn = { who, enter, period: this.#periodOf(enter) };
     this.#latest.set(key, turn);
     if (!before) return;
-    if (before.period === turn.period) {
+    const byEarlierZone = before.period === this.#periodOf({ ...enter, log: before.enter.log });
+    const byLaterZone = turn.period === this.#periodOf({ ...before.enter, log: enter.log });
+    if (byEarlierZone !== byLaterZone) this.zoneDependent ??= { key, turns: [before, turn] };
+    else if (byEarlierZone) {
       this.count += 1;
       if (this.repeats.length < REPEATS_KEPT) this.repeats.push({ key, turns: [before, turn] });
     } else if (enter.at - before.enter.at <= this.#clockError) this.close ??= { key, turns: [before, turn] };

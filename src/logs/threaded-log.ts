@@ -32,7 +32,7 @@ export const canStartThreads = (): boolean => programOf('src/logs/log-thread').o
 export class ThreadedLog implements LogStream {
   readonly #task: ThreadTask;
   #facts: LogFacts = {
-    summary: { lines: 0, matched: 0, isInOrder: true, broken: [], unread: { count: 0 } },
+    summary: { lines: 0, matched: 0, isInOrder: true, broken: [], unread: { count: 0 }, missed: new Map(), hasAmbiguousDates: false },
     offsets: [],
     permits: new Map(),
   };

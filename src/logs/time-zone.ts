@@ -62,7 +62,7 @@ export const wallClockIn = (zone: string, millis: number): number => millis + of
 export const mayComeTwice = (wall: number, zone: string | undefined): boolean => {
   if (zone !== undefined) {
     const summer = wall - offsetAt(zone, wall - DAY) * 60_000;
-    return offsetAt(zone, summer) !== offsetAt(zone, summer + HOUR);
+    return offsetAt(zone, summer) > offsetAt(zone, summer + HOUR);
   }
   const [month, date] = [isoDate(wall).slice(5, 7), Number(isoDate(wall).slice(8, 10))];
   const hours = (wall % DAY) / HOUR;

@@ -2,6 +2,7 @@
 
 import type { LogLine } from '../logs/chronology.ts';
 import type { Disorder, JudgedLogs } from '../logs/judge-logs.ts';
+import type { Epoch } from '../logs/log-times.ts';
 import type { Doubt, LoggedHold, LoggedOverlap } from '../logs/overlap-finder.ts';
 import type { Repeat } from '../logs/repeat-finder.ts';
 import { duration, list, plural } from '../model/phrases.ts';
@@ -33,11 +34,15 @@ export class LogWords {
   repeat({ key, turns: [first, second] }: Repeat): string {
     const { calendar, repeats } = this.#judged;
     const who = first.who === second.who ? `twice by ${first.who}` : `by ${first.who} and by ${second.who}`;
-    return `${keyInWords(key)} was done twice in one ${repeats?.period.words} (${calendar.day(second.enter)}): ${who}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}.`;
+    return `${keyInWords(key)} was done twice in one ${repeats?.period.words} (${calendar.day(second.enter)})${first.who === '' ? '' : `: ${who}`}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}.`;
   }
 
   closeRepeat({ key, turns: [first, second] }: Repeat): string {
     return `${keyInWords(key)} was done at ${this.#time(first.enter)} by ${first.who} and at ${this.#time(second.enter)} by ${second.who}: too close to call whether that is one ${this.#judged.repeats?.period.words}.`;
+  }
+
+  zoneDependentRepeat({ key, turns: [first, second] }: Repeat): string {
+    return `${keyInWords(key)} was done twice (${this.#whereAll([first.enter, second.enter])}), and the time zones of these logs disagree on whether that is one ${this.#judged.repeats?.period.words}. Say which counts: --zone Europe/Berlin.`;
   }
 
   doubt({ kind, holds, count }: Doubt): string {
@@ -78,7 +83,11 @@ export class LogWords {
     }
     if (disorder.why === 'untimed-logs')
       return `${list(disorder.logs)} cannot be put in order: at least one of them has no times. Judge them one by one, or have the workers write to one file.`;
-    return `The times of ${list(disorder.logs)} cannot be compared: some have a time zone, and some have none. Say which: --zone Europe/Berlin.`;
+    if (disorder.why === 'pasted')
+      return `These lines seem to be several logs, one after the other, and have no times that can be read. ${WRITE_DATES}`;
+    if (disorder.why === 'unread-dates')
+      return `Dates such as ${list(disorder.dates.slice(0, 2))} cannot be read, and the time of day alone does not put the lines in order. ${WRITE_DATES}`;
+    return `The times of ${list(disorder.logs)} cannot be compared: ${whyIncomparable(disorder.epochs)}`;
   }
 
   /** Time of day, with the date if the logs are of several days. */
@@ -142,6 +151,15 @@ export class LogWords {
     }
   }
 }
+
+export const WRITE_DATES = 'Write times such as 2026-12-24T03:14:07.123Z.';
+
+const whyIncomparable = (epochs: readonly Epoch[]): string => {
+  if (epochs.includes('unknown')) return `some are numbers that do not say what they count from. ${WRITE_DATES}`;
+  if (epochs.includes('daytime')) return `some have no date. ${WRITE_DATES}`;
+  if (epochs.includes('yearless')) return `some have no year. ${WRITE_DATES}`;
+  return 'some have a time zone, and some have none. Say which: --zone Europe/Berlin.';
+};
 
 const asSentence = (text: string): string => (text.startsWith('line ') ? `L${text.slice(1)}` : text);
 

@@ -5,10 +5,10 @@ import { writerOf } from '../logs/log-sources.ts';
 import type { LoggedHold, LoggedOverlap } from '../logs/overlap-finder.ts';
 import { type Expectation, OVERLAP_CLASSES } from '../model/expectation.ts';
 import { duration, list, plural } from '../model/phrases.ts';
-import { millis } from '../model/time.ts';
+import { millis, nanos } from '../model/time.ts';
 import type { CheckResult, Finding, Quote, RunResult } from '../model/verdict.ts';
 import { type DecidingCheck, judge } from './judge.ts';
-import { LogWords } from './log-findings.ts';
+import { LogWords, WRITE_DATES } from './log-findings.ts';
 
 export interface LogVerdictOptions {
   readonly judged: JudgedLogs;
@@ -25,7 +25,9 @@ export const quotedLines = ({ finder, repeats, logs, disorder, missed }: JudgedL
   ...logs.flatMap(({ late }, log) => (late ? [lateLine(log, late)] : [])),
   ...finder.overlaps.flatMap(linesOfOverlap),
   ...finder.doubts.flatMap(({ holds }) => holds.flatMap(linesOfHold)),
-  ...(repeats?.repeats.flatMap(({ turns }) => turns.map(({ enter }) => enter)) ?? []),
+  ...[...(repeats?.repeats ?? []), repeats?.close, repeats?.zoneDependent].flatMap(
+    (repeat) => repeat?.turns.map(({ enter }) => enter) ?? [],
+  ),
 ];
 
 const lateLine = (log: number, { line }: { readonly line: number }): LogLine => ({ log, line, at: 0 });
@@ -52,7 +54,8 @@ export const logVerdict = ({ judged, quoteOf, expectation, version }: LogVerdict
     ...rest,
   });
   const doubts = doubtsOf(judged, words, find);
-  const overlaps = judged.disorder || unnamedLock(judged) !== undefined ? [] : finder.overlaps;
+  const isReadable = !judged.disorder && unnamedLock(judged) === undefined;
+  const overlaps = isReadable ? finder.overlaps.filter((overlap) => !isInRepeatedHour(judged, overlap)) : [];
   const isRefutable = (overlap: LoggedOverlap): boolean => hasBrokenLine(judged, linesOfOverlap(overlap));
   const violations = overlaps.map(
     (overlap): Finding =>
@@ -71,10 +74,16 @@ export const logVerdict = ({ judged, quoteOf, expectation, version }: LogVerdict
   const exclusion: DecidingCheck = {
     name: 'mutual-exclusion',
     decides: 'safety',
-    verdict: isViolated ? 'fail' : doubts.length > 0 || violations.length > 0 ? 'inconclusive' : finder.holds > 0 ? 'pass' : 'info',
+    verdict: isViolated
+      ? 'fail'
+      : doubts.length > 0 || violations.length > 0
+        ? 'inconclusive'
+        : finder.holds > 0 && !hasOnlyStarts(judged)
+          ? 'pass'
+          : 'info',
     measured: isViolated
       ? { what: plural(finder.overlapCount, 'overlap'), value: lengthOf(finder.longest) }
-      : { what: 'holds compared', value: doubts.length > 0 ? 'not certain' : `${finder.holds}, none overlap` },
+      : { what: 'holds compared', value: doubts.length > 0 || hasOnlyStarts(judged) ? 'not certain' : `${finder.holds}, none overlap` },
     values: {
       holds: finder.holds,
       ...Object.fromEntries(OVERLAP_CLASSES.map((name) => [name, 0])),
@@ -85,7 +94,7 @@ export const logVerdict = ({ judged, quoteOf, expectation, version }: LogVerdict
     },
     findings: isViolated ? violations : [...violations, ...doubts],
   };
-  const checks = [exclusion, ...(repeats ? [oncePer(judged, words, find)] : [])];
+  const checks = [exclusion, ...(repeats ? [isReadable ? oncePer(judged, words, find) : ONCE_PER_UNKNOWN] : [])];
   const damage = logs.flatMap(({ broken, name }) =>
     broken
       .slice(0, 10)
@@ -130,6 +139,30 @@ const unnamedLock = ({ logs }: JudgedLogs): string | undefined => {
     : `Nothing says which lock each line is about, and ${field} may name it. Say so, such as --key ${/ /.test(field) ? "'job (\\S+)'" : field}; or --key '' if there is one lock`;
 };
 
+const HOUR = nanos(3_600_000);
+const DAY = 24 * HOUR;
+/** Swapping day and month moves a date by at least this much. */
+const SWAP = 26 * DAY;
+
+/** Where an hour came twice, two holds with the same times may have been an hour apart. */
+const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): boolean =>
+  logs.some(({ hourTwice }) => hourTwice !== undefined && to - from <= HOUR && Math.abs(from - hourTwice) < 2 * HOUR);
+
+/** A line that was put on the wrong day meets nobody. It shows in how much time the logs seem to cover. */
+const uncertainDays = ({ logs, span }: JudgedLogs): string[] => {
+  const length = span ? span[1].at - span[0].at : 0;
+  if (length >= DAY && logs.some(({ reading }) => reading.epoch === 'daytime'))
+    return [`These times have no dates and pass midnight, so it is unknown which lines are of the same day. ${WRITE_DATES}`];
+  const ambiguous = logs.find(({ hasAmbiguousDates }) => hasAmbiguousDates);
+  return ambiguous && length >= SWAP
+    ? [`The dates of ${ambiguous.name} do not say whether the day or the month comes first. ${WRITE_DATES}`]
+    : [];
+};
+
+/** `--once-per` with `--enter` alone asks only how often the work began. */
+const hasOnlyStarts = ({ repeats, logs }: JudgedLogs): boolean =>
+  repeats !== undefined && logs.every(({ reading: { asked } }) => asked.enter !== undefined && asked.exit === undefined);
+
 /** Disorder may have caused all other doubts, so it is told alone. */
 const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Finding[] => {
   const { disorder, logs, finder } = judged;
@@ -151,6 +184,8 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
         [],
       ),
     ];
+  const unread = [...uncertainDays(judged).map((text) => find(text, [])), ...judged.missed.map((line) => find(words.missed(line), [line]))];
+  if (hasOnlyStarts(judged)) return unread;
   if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '')
     return [
       find(
@@ -162,7 +197,7 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
     ];
   return [
     ...finder.doubts.map((doubt) => find(words.doubt(doubt), doubt.holds.flatMap(linesOfHold))),
-    ...judged.missed.map((line) => find(words.missed(line), [line])),
+    ...unread,
     ...[...unreadLogs(judged), ...oneSided(judged)].map((text) => find(text, [])),
   ];
 };
@@ -201,8 +236,18 @@ const oneSided = ({ finder, workers, repeats }: JudgedLogs): string[] => {
   ];
 };
 
+/** The doubt about the order or the names of the locks is reported once, with mutual exclusion. */
+const ONCE_PER_UNKNOWN: DecidingCheck = {
+  name: 'once-per',
+  decides: 'safety',
+  verdict: 'info',
+  measured: { what: 'repeats', value: 'not certain' },
+  values: { repeats: 0 },
+  findings: [],
+};
+
 const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): DecidingCheck => {
-  const { repeats: all = [], count = 0, close, period } = repeats ?? {};
+  const { repeats: all = [], count = 0, close, zoneDependent, period } = repeats ?? {};
   const findings = all.map((repeat) =>
     find(
       words.repeat(repeat),
@@ -210,11 +255,12 @@ const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): Deciding
       { check: 'once-per', key: repeat.key, contenders: repeat.turns.map(({ who }) => who), counts: true },
     ),
   );
-  const doubts = close
+  const uncertain = zoneDependent ?? close;
+  const doubts = uncertain
     ? [
         find(
-          words.closeRepeat(close),
-          close.turns.map(({ enter }) => enter),
+          zoneDependent ? words.zoneDependentRepeat(uncertain) : words.closeRepeat(uncertain),
+          uncertain.turns.map(({ enter }) => enter),
           { check: 'once-per' },
         ),
       ]
@@ -222,7 +268,7 @@ const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): Deciding
   return {
     name: 'once-per',
     decides: 'safety',
-    verdict: count > 0 ? 'fail' : close ? 'inconclusive' : 'pass',
+    verdict: count > 0 ? 'fail' : uncertain ? 'inconclusive' : 'pass',
     measured: { what: `once per ${period?.words}`, value: count > 0 ? `${plural(count, 'time')} more than once` : 'never more often' },
     values: { repeats: count },
     findings: count > 0 ? findings : doubts,
@@ -249,6 +295,11 @@ const nothingMatched = ({ logs }: JudgedLogs): string => {
 
 const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   const { finder, repeats } = judged;
+  if (hasOnlyStarts(judged))
+    return [
+      `${plural(finder.holds, 'start')}, and never two in one ${repeats?.period.words}.`,
+      'Overlaps were not looked for: that needs --exit.',
+    ];
   return [
     `${plural(finder.holds, 'hold')}, and never ${judged.permits === 1 ? 'two' : `more than ${judged.permits}`} at once${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
     ...(words.closest === undefined ? [] : [words.closest]),
