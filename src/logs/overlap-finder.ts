@@ -109,6 +109,7 @@ export class OverlapFinder {
   #allOpen: Set<OpenHold> | undefined;
   #drawnAfter = 0;
   overlapCount = 0;
+  overrunCount = 0;
   /** Some overlaps were not counted. */
   hasMoreOverlaps = false;
   longest: LoggedOverlap | undefined;
@@ -314,6 +315,7 @@ export class OverlapFinder {
       isOverrun: holds.some((hold) => hold !== later && hold.leaseEnd <= later.enter.at),
     };
     this.overlapCount += 1;
+    if (overlap.isOverrun) this.overrunCount += 1;
     if (this.overlaps.length < OVERLAPS_KEPT) this.overlaps.push(overlap);
     if (!this.longest || overlap.to - overlap.from > this.longest.to - this.longest.from) this.longest = overlap;
   }

@@ -19,8 +19,8 @@ export const recordReader = (layout: Layout, times: LogTimes, see: SeeRecord, ma
   return layout === 'objects' ? new ObjectReader(maker, see) : new TextReader(maker, see, mayTell);
 };
 
-/** `==> worker-1.log <==`, as `tail` writes it, and `This is worker-1:`. */
-const HEADING = /^==> (\S.*?) <==$|^[^\s{[].{0,80}?([^\s:]+):$/;
+/** `==> worker-1.log <==`, as `tail` writes it, and `This is worker-1:`. The lines that begin Python's tracebacks are no headings. */
+const HEADING = /^==> (\S.*?) <==$|^[^\s{[].{0,80}?([^\s:]+)(?<!call last\)|exception occurred|following exception):$/;
 
 class TextReader implements LineReader {
   readonly #maker: RecordMaker;

@@ -21,8 +21,8 @@ interface TrueDeed extends Deed {
   readonly really: number;
 }
 
-const story = (seed: number) => {
-  const random = randomFrom('logs', seed);
+const story = (writer: string, seed: number) => {
+  const random = randomFrom(writer, seed);
   const below = (most: number): number => Math.floor(random() * most);
   const workers = Array.from({ length: 2 + below(4) }, (_, index) => ({ name: `worker-${index + 1}`, offset: below(CLOCKS_DIFFER + 1) }));
   const hasOverlap = random() < 0.5;
@@ -91,7 +91,7 @@ const FORMS: readonly ((deeds: Lines, below: (most: number) => number) => Lines)
 
 it.each(Object.keys(WRITERS) as WriterName[])('neither invents nor hides an overlap in a log as written by %s', async (writer) => {
   for (let seed = 0; seed < 60; seed += 1) {
-    const { below, deeds } = story(seed);
+    const { below, deeds } = story(writer, seed);
     const form = FORMS[seed % FORMS.length] ?? ((all: Lines) => all);
     const files = form(deeds, below).filter((lines) => lines.length > 0);
     const logs = files.map((lines, index) => logSource(`${index}.log`, lines.map((deed) => `${WRITERS[writer](deed)}\n`).join('')));

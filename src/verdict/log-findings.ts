@@ -24,10 +24,12 @@ export class LogWords {
     const later = holds[holds.length - 1];
     const inside = `${names} were ${holds.length === 2 ? 'both' : 'all'} in the critical section${ofKey(later?.key)}`;
     const when = later?.enter && this.#hasTimes ? `, from ${this.at(later.enter)}` : '';
-    const lease =
-      isOverrun && earlier?.leaseEnd !== undefined && later?.enter
-        ? ` The lease of ${earlier.who} had ended at ${this.at({ ...later.enter, at: earlier.leaseEnd })}, and it worked on.`
-        : '';
+    const end =
+      earlier?.leaseEnd !== undefined && later?.enter && (isOverrun || this.#hasTimes)
+        ? this.at({ ...later.enter, at: earlier.leaseEnd })
+        : undefined;
+    const state = isOverrun ? `had ended at ${end}, and it worked on` : `ran until ${end}`;
+    const lease = end === undefined ? '' : ` The lease of ${earlier?.who} ${state}.`;
     return `${inside} ${this.#length(to - from, later?.enter)}${when}.${lease}`;
   }
 

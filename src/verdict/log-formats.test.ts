@@ -78,6 +78,15 @@ describe('is not misled', () => {
     expect((await found(lines)).texts).toEqual([MET]);
   });
 
+  it('by a traceback below a heading', async () => {
+    const lines = ['billing-1', 'billing-2', 'billing-3'].flatMap((name) => [
+      `This is ${name}:`,
+      'Traceback (most recent call last):',
+      ...STORY.filter(({ who }) => who === name).map((deed) => WRITERS.python({ ...deed, who: 'MainProcess' })),
+    ]);
+    expect((await found(lines)).texts).toEqual([MET]);
+  });
+
   it('by words around an object in some of the cells', async () => {
     const rows = STORY.map(({ who, did, key, at }, index) => {
       const message = JSON.stringify({ event: `lock.${did}`, key }).replaceAll('"', '""');

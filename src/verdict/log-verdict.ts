@@ -70,7 +70,6 @@ export const logVerdict = ({ judged, quoteOf, expectation, version }: LogVerdict
       }),
   );
   const isViolated = violations.some(({ counts }) => counts);
-  const overruns = overlaps.filter(({ isOverrun }) => isOverrun).length;
   const exclusion: DecidingCheck = {
     name: 'mutual-exclusion',
     decides: 'safety',
@@ -87,8 +86,8 @@ export const logVerdict = ({ judged, quoteOf, expectation, version }: LogVerdict
     values: {
       holds: finder.holds,
       ...Object.fromEntries(OVERLAP_CLASSES.map((name) => [name, 0])),
-      'split-brain': finder.overlapCount - overruns,
-      overrun: overruns,
+      'split-brain': finder.overlapCount - finder.overrunCount,
+      overrun: finder.overrunCount,
       indeterminate: finder.doubts.length,
       longestMillis: finder.longest ? Math.round(millis(finder.longest.to - finder.longest.from)) : 0,
     },
@@ -293,6 +292,12 @@ const nothingMatched = ({ logs }: JudgedLogs): string => {
   return `No line says that a lock was acquired or released. ${log.name} begins with: ${firstLine.slice(0, 160)}.${named} Name the lines that do: --enter 'event=acquired' --exit 'event=released', or a part of their text`;
 };
 
+const assumptionsOf = ({ chronology: { by, clockError }, logs }: JudgedLogs): string[] => {
+  if (logs.every(({ reading }) => reading.format !== 'records')) return [];
+  if (by === 'line') return ['The order of the lines decided, which assumes that all workers appended to this one file.'];
+  return clockError > 0 ? [`This assumes that clocks differ by at most ${duration(millis(clockError))} (--clock-error).`] : [];
+};
+
 const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   const { finder, repeats } = judged;
   if (hasOnlyStarts(judged))
@@ -303,6 +308,7 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   return [
     `${plural(finder.holds, 'hold')}, and never ${judged.permits === 1 ? 'two' : `more than ${judged.permits}`} at once${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
     ...(words.closest === undefined ? [] : [words.closest]),
+    ...assumptionsOf(judged),
     'That is no proof that the lock is safe: these logs show what happened, and not what can happen.',
   ];
 };

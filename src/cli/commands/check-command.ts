@@ -58,7 +58,7 @@ const isHistory = async (source: LogSource): Promise<boolean> => {
     head += Buffer.from(chunk).toString('latin1', 0, HEAD);
     if (head.length >= HEAD) break;
   }
-  return /^\s*\{"writer":"/m.test(head);
+  return /^\s*\{\s*"writer":\s*"[^"\n]*",.*"(?:incarnation|seq)":/m.test(head);
 };
 
 /** The history in a run folder stands for the folder. */

@@ -120,6 +120,17 @@ describe('check', () => {
     }
   });
 
+  it('recognises a history that another program has written out with spaces', () => {
+    expect(check(['-'], violated.replaceAll('":', '": '))).toEqual(check(['-'], violated));
+  });
+
+  it('counts the overlaps that it does not quote, and quotes tabs as spaces', () => {
+    const turn = ['w1\tacquired', 'w2\tacquired', 'w1\treleased', 'w2\treleased'].map((line) => `${line} lock orders:1\n`).join('');
+    const { stdout } = check(['-'], turn.repeat(150));
+    expect(stdout).toContain('and 147 more (--verbose: the first 100)');
+    expect(stdout).toContain('w1  acquired lock');
+  });
+
   it('reads logs that come through pipes of the shell', () => {
     writeFileSync(join(folder, 'pipe.jsonl'), '{"who":"a","type":"enter"}\n{"who":"b","type":"enter"}\n{"who":"a","type":"exit"}\n');
     const script = `exec "${process.execPath}" "${BIN}" check <(gzip < pipe.jsonl)`;
@@ -148,6 +159,7 @@ describe('check', () => {
   it('of what is no history says so, however much of it there is', () => {
     const { code, stdout } = check(['-'], 'text\n'.repeat(50_000));
     expect(stdout.replace(/\s+/g, ' ')).toMatch(/No line says that a lock was acquired or released\. standard input begins with: text\./);
+    expect(stdout).toContain('judge-your-logs.md');
     expect(stdout.length).toBeLessThan(2_000);
     expect(code).toBe(3);
   });
