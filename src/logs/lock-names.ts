@@ -90,6 +90,9 @@ export const possibleKeyField = (samples: readonly Sample[], change: string, who
   const isKnown = (name: string): boolean => name === change || who.includes(name) || OF_REQUESTS.test(namesOf(name)[0] ?? '');
   const inSentence: readonly string[] = [ADDED.before, ...WORDS];
   const candidates = [...names].filter((name) => !isKnown(name) && (inSentence.includes(name) || !/ |^--/.test(name)));
+  // Too few entries have any one of these fields for it to be the name, and yet they speak of several locks.
+  const [rareKey] = named(samples, KEYS, { share: 0, isValid: (value) => changeInField(value) === undefined });
+  if (rareKey !== undefined && new Set(samples.flatMap(({ record }) => lockNamesIn(record))).size > 1) return rareKey;
   const holders = samples.flatMap(({ record }) => (changeIn(record, change) === 'enter' ? whoIn(record, { who }) : []));
   // One hold of each worker does not tell whether an unknown field belongs to the lock or to the worker.
   const mayDescribeWorker = (name: string): boolean =>

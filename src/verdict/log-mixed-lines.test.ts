@@ -63,6 +63,10 @@ describe('the name of a lock', () => {
     expect(await answerOn([turns(count), hold('w2', 2, 4, { resource: 'invoices' })])).toMatch(/^0/);
   });
 
+  it('is asked for where one log has it in several fields', async () => {
+    expect(await answerOn([[...turns(2), ...hold('w2', 2, 4, { resource: 'invoices' })]])).toMatch(/^3: .*lock may name it/);
+  });
+
   it('is asked for where one worker leaves it out', async () => {
     expect(await answerOn([[...turns(20), ...hold('w2', 2, 4, {})]])).toMatch(/^3: Some lines name their lock, and line 41 does not/);
   });
