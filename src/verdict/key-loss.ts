@@ -1,5 +1,6 @@
 /** Finds out why a node lost a holder's key during its lease. */
 import type { FaultSpan } from '../history/fault-spans.ts';
+import { leaseEndWith } from '../history/holds.ts';
 import type { Removal } from '../model/event.ts';
 import { list } from '../model/phrases.ts';
 import type { Nanos } from '../model/time.ts';
@@ -36,7 +37,14 @@ export const keyLossBefore = (until: Nanos, node: string, earlier: Holder, facts
   if (first) return { node, ...first, suspects: [] };
   const replaced = replacedAt(node, hadIt, until, facts);
   if (replaced !== undefined) return { node, how: 'replaced', at: replaced, suspects: [] };
-  return { node, how: 'gone', at: hadIt, suspects: facts.suspectsBetween(hadIt, until), removal: removalOf(node, earlier, hadIt, facts) };
+  const removal = removalOf(node, earlier, hadIt, facts) ?? (leaseEndOn(node, earlier, until) <= until ? 'expired' : undefined);
+  return { node, how: 'gone', at: hadIt, suspects: facts.suspectsBetween(hadIt, until), removal };
+};
+
+/** The end of the lease on a node that an extension has missed; otherwise `Infinity`. */
+const leaseEndOn = (node: string, { grant: { extensions, firstLeaseEnd } }: Holder, moment: Nanos): Nanos => {
+  const applied = extensions.filter(({ answers }) => answers.every((answer) => answer.node !== node || answer.said === '1'));
+  return applied.length < extensions.length ? leaseEndWith(applied, moment, firstLeaseEnd) : Number.POSITIVE_INFINITY;
 };
 
 /** When another server became the primary, if this one did so again before `until`. */

@@ -196,6 +196,13 @@ describe('two holders with a majority each', () => {
     expect(await taken(story, ['redis-5'])).toContain('no majority. It had waited 12 s for redis-5, longer than a lease');
   });
 
+  it('an extension had missed the node, so that no failed attempt is suspected', async () => {
+    const story = held().wait(6_000);
+    const answers = VOTES.map((node) => ({ node, said: node === 'redis-3' ? 'timeout' : '1', at: story.now }) as const);
+    story.line('c1', { type: 'ok', op: story.invoke('c1', 'extend', { token: 'c1' }), f: 'extend', key: KEY, answers });
+    expect(await taken(story.wait(5_000))).toContain("c1's key expired on redis-3");
+  });
+
   it('a majority was lost, and so was a part of the next one', async () => {
     const undone = held();
     const op = undone.invoke('c3', 'acquire');
