@@ -2,7 +2,7 @@
  * Measures `hunt` with the built command, on local processes. `npx tsx bench/hunt.ts PART [LOCK...]`, where PART is
  * - `speed`: schedules a minute, with four at once;
  * - `finds`: runs until a broken lock is found, with three seeds, and the story that the first is shrunk to;
- * - `sound`: an hour on each correct lock, all at the same time.
+ * - `sound`: 20 minutes on each correct lock.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -56,7 +56,7 @@ const finds = async (locks: readonly string[] = BROKEN_REDLOCKS.map(({ name }) =
 };
 
 const sound = async (locks: readonly string[] = ['redlock', 'etcd', 'zookeeper']): Promise<void> => {
-  await Promise.all(locks.map(async (lock) => console.log(lock, JSON.stringify(await hunt(lock, ['--for', '1h', '--jobs', '1'])))));
+  for (const lock of locks) console.log(lock, JSON.stringify(await hunt(lock, ['--for', '20m', '--jobs', '2'])));
 };
 
 const [name = '', ...locks] = process.argv.slice(2);

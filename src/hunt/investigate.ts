@@ -66,6 +66,7 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   // Three lucky runs may have made the story too small. Then an earlier one is the find.
   for (const story of [...smaller.toReversed(), failure.story]) {
     const uncounted = trials.findOf(story);
+    if (signal.aborted) return uncounted;
     doing(`${failure.cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
     trials.reset(story);
     const isReliable = await trials.repeat(story, COUNTED, story === failure.story ? 0 : RELIABLE);

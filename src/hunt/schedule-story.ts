@@ -74,7 +74,8 @@ const workloadOf = (schedule: Schedule, ground: HuntGround): Workload => {
   const { moment, faults, contenders, isWarm, hasLongLease } = schedule;
   const { ttl } = ground;
   const isGated = moment === 'connecting' || moment === 'acquiring' || moment === 'waiting';
-  const starter = isWarm || !isGated ? VICTIM : moment === 'waiting' ? FIRST_HOLDER : undefined;
+  const starter = !isGated ? VICTIM : moment === 'waiting' ? FIRST_HOLDER : undefined;
+  const starters = isWarm && moment !== 'extending' ? [VICTIM, NEXT_HOLDER] : [starter];
   const roles: Record<string, Role> = {
     [VICTIM]: victimOf(schedule, ground),
     // What was delayed finds the lock free after `next-exit`, and else taken.
@@ -87,7 +88,7 @@ const workloadOf = (schedule: Schedule, ground: HuntGround): Workload => {
     hold: [20, 40],
     think: [30, 60],
     retry: [10, 30],
-    waiting: contenderNames(contenders).filter((name) => name !== starter),
+    waiting: contenderNames(contenders).filter((name) => !starters.includes(name)),
     roles: Object.fromEntries(Object.entries(roles).filter(([, role]) => Object.keys(role).length > 0)),
   };
 };
@@ -121,7 +122,7 @@ const openingOf = ({ moment, faults, contenders, isWarm }: Schedule, { ttl }: Hu
   const others: Step = { name: 'others-ask', ...AT_ONCE, let: late };
   const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
   const warmUp = (keep: readonly string[]): Step[] =>
-    isWarm ? [{ name: 'warm-up', when: { on: 'gate', gate: 'acquire', after: 1 }, keep }] : [];
+    isWarm ? [{ name: 'warm-up', when: { on: 'gate', gate: 'acquire', after: 2 }, keep: [...keep, NEXT_HOLDER] }] : [];
   const injections = faults.map(injection);
   switch (moment) {
     case 'connecting':

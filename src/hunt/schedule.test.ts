@@ -74,7 +74,7 @@ describe('drawn schedules', () => {
     expect(hits.length).toBeGreaterThan(100);
     for (const { inject, servers, for: length } of hits) {
       if (inject.kind === 'kill') expect(servers?.redis).toEqual({ appendonly: 'yes' });
-      if (inject['nodes'] === 'all') expect(length).toBeLessThan(1.5 * ground.ttl);
+      if (inject['nodes'] === 'all') expect(length).toBeLessThan(2 * ground.ttl);
       else expect(inject['nodes']).toHaveLength(2);
     }
   });

@@ -14,7 +14,7 @@ export type Moment = (typeof MOMENTS)[number];
 
 /** Until the next holder enters, so that what was delayed meets it; until it has left again; or for a time, in leases. */
 export type Duration = 'next-enter' | 'next-exit' | keyof typeof LEASES;
-const LEASES = { brief: [0.1, 0.5], lease: [0.8, 1.3] } as const satisfies Record<string, Range>;
+const LEASES = { brief: [0.1, 0.5], lease: [0.9, 1.6] } as const satisfies Record<string, Range>;
 
 export interface DrawnFault {
   readonly hazard: Hazard;
@@ -29,7 +29,7 @@ export interface Schedule {
   /** At most one for each target, in their order. */
   readonly faults: readonly DrawnFault[];
   readonly contenders: number;
-  /** The victim has done the same once before, so that its connections stand and its scripts are loaded. */
+  /** The lock was used before: its connections stand, its scripts are loaded, and a standstill is known to be new. */
   readonly isWarm: boolean;
   /** The victim asks again after its first attempt. */
   readonly retries: boolean;
@@ -99,10 +99,10 @@ export const drawSchedule = (ground: HuntGround, seed: string, index: number): S
     const length = isTimed ? 10 * Math.ceil((draw(random, LEASES[duration]) * ground.ttl) / 10) : undefined;
     return { hazard, fault: hazard.draw(ground, random), duration, length };
   });
-  const isWarm = moment !== 'connecting' && ground.ownWork === undefined && random() < 0.5;
   // Every request arrives, and so a lock on voting servers can always take its keys back.
   const canCleanUp = ground.voters.length > 0 && faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
   const hasLongLease = canCleanUp && ground.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
+  const isWarm = moment !== 'connecting' && ground.ownWork === undefined && (hasLongLease || random() < 0.5);
   return {
     moment,
     faults,
