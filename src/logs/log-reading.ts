@@ -140,7 +140,10 @@ const sample = async (source: LogSource, asked: AskedRoles, zone: string | undef
     },
     asked.enter === undefined ? { test: (text) => (seen.vague < SAMPLES ? MAY_TELL : MAY_BE_EXPLICIT).test(text) } : /./,
   );
-  const lines = new LineSplitter((bytes, from, to, end) => reader.see(bytes, from, to, end));
+  const lines = new LineSplitter((bytes, from, to, end) => {
+    // A chunk has many more lines than the sample needs.
+    if (seen.explicit < SAMPLES) reader.see(bytes, from, to, end);
+  });
   for await (const chunk of source.open()) {
     lines.push(chunk);
     if (seen.explicit >= SAMPLES || seen.vague >= MOST_VAGUE) break;
@@ -195,8 +198,9 @@ export const readingsOf = async (
 
 /** Whether a log can be read with the roles that were found for all logs together: it has their fields, or none of its own. */
 const fits = (log: SampledLog, shared: readonly Roles[]): boolean => {
-  const own = rolesOf([log]);
   const has = (field: string | undefined): boolean => field !== undefined && log.records.some((record) => record[field] !== undefined);
+  if (shared.some(({ change, key, time }) => [change, key, time].every(has))) return true;
+  const own = rolesOf([log]);
   return (
     !own ||
     shared.some((roles) => has(roles.change) && (['key', 'time'] as const).every((role) => own[role] === undefined || has(roles[role])))
