@@ -9,7 +9,7 @@ import { FlatJson } from './flat-json.ts';
 import type { LineReader } from './line-reader.ts';
 import { changeInMessage, isVague } from './lock-words.ts';
 import { Names } from './names.ts';
-import type { Roles } from './roles.ts';
+import { OUTCOMES, type Roles } from './roles.ts';
 import type { TimeOrder } from './time-order.ts';
 
 export interface FlatReaderOptions {
@@ -31,8 +31,12 @@ export interface FlatReaderOptions {
 export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined && who.length === 1 && [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
 
+/** Fields that change what a lock event means. They may first appear long after the sample. */
+const QUALIFIERS = [...OUTCOMES, 'permits'];
+const QUALIFIER_IN_TEXT = new RegExp(`\\b(?:${QUALIFIERS.join('|')})=`, 'i');
+
 /** In place of the type of an event. */
-const [VAGUE, OTHER] = [254, 255];
+const [QUALIFIED, VAGUE, OTHER] = [253, 254, 255];
 /** Messages with numbers in them are all different. */
 const MESSAGES_KEPT = 10_000;
 const MILLIS_SINCE_1970 = 13;
@@ -49,7 +53,7 @@ export class FlatReader implements LineReader {
   constructor(options: FlatReaderOptions) {
     this.#options = options;
     const { change, key = '', who, time = '' } = options.roles;
-    this.#json = new FlatJson([change, key, who[0] ?? '', time]);
+    this.#json = new FlatJson([change, key, who[0] ?? '', time], QUALIFIERS);
   }
 
   see(data: Buffer, begin: number, end: number, lineEnd: LineEnd): void {
@@ -64,9 +68,11 @@ export class FlatReader implements LineReader {
     }
     const [key, who, time] = [from[1] ?? -1, from[2] ?? -1, from[3] ?? -1];
     const type = this.#typeOf(data, change, to[0] ?? 0);
-    // Vague words beside the name of a lock may be the lock events of another program.
-    if (type === VAGUE && key !== -1) this.#options.rest.see(data, begin, end, lineEnd);
-    else this.#options.rest.skip?.();
+    if (this.#needsRecord(type, key !== -1)) {
+      this.#options.rest.see(data, begin, end, lineEnd);
+      return;
+    }
+    this.#options.rest.skip?.();
     if (type >= VAGUE) return;
     const { order, onMatch } = this.#options;
     const at = time === -1 ? undefined : this.#timeIn(data, time, to[3] ?? 0);
@@ -85,16 +91,24 @@ export class FlatReader implements LineReader {
     this.#options.rest.end?.();
   }
 
+  #needsRecord(type: number, hasKey: boolean): boolean {
+    if (type < QUALIFIED) return this.#json.hasWatched;
+    // Vague words beside the name of a lock may be the lock events of another program.
+    return type === QUALIFIED || (type === VAGUE && hasKey);
+  }
+
+  #typeOfMessage(text: string): number {
+    const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
+    if (!change) return OTHER;
+    if (this.#options.roles.explicit.includes(change) && isVague(text)) return VAGUE;
+    return QUALIFIER_IN_TEXT.test(text) ? QUALIFIED : EVENT_TYPES.indexOf(change);
+  }
+
   #typeOf(data: Buffer, from: number, to: number): number {
     if (this.#messages.all.length >= MESSAGES_KEPT) this.#messages = new Names();
     const known = this.#messages.all.length;
     const message = this.#messages.idIn(data, from, to);
-    if (message === known) {
-      const text = this.#messages.all[message] ?? '';
-      const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
-      if (!change) this.#types[message] = OTHER;
-      else this.#types[message] = this.#options.roles.explicit.includes(change) && isVague(text) ? VAGUE : EVENT_TYPES.indexOf(change);
-    }
+    if (message === known) this.#types[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
     return this.#types[message] ?? OTHER;
   }
 

@@ -44,7 +44,7 @@ const HOSTS = words('pod podname hostname host container containername container
 const PROCESSES = words('pid processid process procid');
 const THREADS = words('tid thread threadname threadid goroutine');
 const TIMES = words('time timestamp ts datetime date asctime at eventtime t logged created realtimetimestamp');
-const OUTCOMES = words('ok success succeeded acquired granted result outcome status');
+export const OUTCOMES = words('ok success succeeded acquired granted result outcome status');
 
 const REFUSED = /^(?:false|0|no|fail|failed|failure|denied|refused|rejected|timeout|busy|error)$/i;
 

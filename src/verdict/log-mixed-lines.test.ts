@@ -82,3 +82,15 @@ describe('the name of a lock', () => {
     expect(await answerOn(logs, { key: 'resources' })).toMatch(/^1/);
   });
 });
+
+it.each([
+  [{ success: false }, /^0: 300 holds/],
+  [{ OK: 0 }, /^0: 300 holds/],
+  [{ 'event.outcome': 'failure' }, /^0: 300 holds/],
+  [{ msg: 'lock acquired success=false' }, /^0: 300 holds/],
+  [{ success: true }, /^1/],
+  [{ webhook: false }, /^1/],
+])('reads %j although no sampled line has it', async (fields, answer) => {
+  const attempt = json(2_992, 'w0', { ...ORDERS, msg: 'lock acquired', ...fields });
+  expect(await answerOn([[...turns(300), attempt].toSorted()])).toMatch(answer);
+});
