@@ -7,7 +7,7 @@ import type { Nanos } from '../model/time.ts';
 import { EVENT_TYPES } from './event-columns.ts';
 import { FlatJson } from './flat-json.ts';
 import type { LineReader } from './line-reader.ts';
-import { changeInMessage, isVague } from './lock-words.ts';
+import { announcesRelease, changeInMessage, isVague } from './lock-words.ts';
 import { Names } from './names.ts';
 import { OUTCOMES, type Roles } from './roles.ts';
 import type { TimeOrder } from './time-order.ts';
@@ -101,7 +101,8 @@ export class FlatReader implements LineReader {
     const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
     if (!change) return OTHER;
     if (this.#options.roles.explicit.includes(change) && isVague(text)) return VAGUE;
-    return QUALIFIER_IN_TEXT.test(text) ? QUALIFIED : EVENT_TYPES.indexOf(change);
+    if (QUALIFIER_IN_TEXT.test(text)) return QUALIFIED;
+    return EVENT_TYPES.indexOf(change === 'exit' && announcesRelease(text) ? 'releasing' : change);
   }
 
   #typeOf(data: Buffer, from: number, to: number): number {

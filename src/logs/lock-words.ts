@@ -47,6 +47,9 @@ export const isVague = (value: string): boolean => {
   return words.length > 1 && !words.some((word) => LOCK_NOUN.test(word)) && !lockPhraseIn(value)?.isExplicit;
 };
 
+/** Whether the words of an exit announce the release, so that `released` may follow. */
+export const announcesRelease = (text: string): boolean => /releasing|unlocking/i.test(text) && !/released|unlocked/i.test(text);
+
 /** Whether what is left of a broken line may have been a lock event. */
 export const mentionsLock = (text: string): boolean => /acqui|releas/i.test(text) || wordsIn(text).some((word) => LOCK_NOUN.test(word));
 

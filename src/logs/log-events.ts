@@ -8,7 +8,7 @@ import type { ZoneChange } from './calendar.ts';
 import type { LogEventType } from './event-columns.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
-import { mentionsLock } from './lock-words.ts';
+import { announcesRelease, mentionsLock } from './lock-words.ts';
 import type { LogReading } from './log-reading.ts';
 import { ADDED, itemsOf, type LogRecord } from './log-record.ts';
 import { type LogSource, writerOf } from './log-sources.ts';
@@ -240,11 +240,18 @@ const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
   const type = lockChangeIn(record, roles) ?? (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
   if (!type || (type === 'enter' && isRefused(record))) return undefined;
   return {
-    type: type === 'exit' && isRefused(record) ? 'left' : type,
+    type: type === 'exit' ? exitIn(record, roles) : type,
     who: whoIn(record, roles),
     key: roles.key === undefined ? '' : (record[roles.key] ?? ''),
     time: (roles.time === undefined ? undefined : record[roles.time]) ?? record[ADDED.time],
   };
+};
+
+const exitIn = (record: LogRecord, roles: Roles): LogEventType => {
+  if (isRefused(record)) return 'left';
+  // The fields that we add say only `exit`.
+  const words = record[roles.change] === 'exit' ? record[ADDED.text] : record[roles.change];
+  return announcesRelease(words ?? '') ? 'releasing' : 'exit';
 };
 
 const isBroken = (line: string): boolean => line.trim() !== '' && !parseObject(line);

@@ -78,6 +78,8 @@ interface KeyState {
   latest: OpenHold | undefined;
   /** By worker: the value of `enters` when it last left. */
   readonly entersAtExit: Map<string, number>;
+  /** Workers whose last line announced a release. The next holder may enter before they confirm it. */
+  releasing: Set<string> | undefined;
 }
 
 const OVERLAPS_KEPT = 100;
@@ -144,7 +146,7 @@ export class OverlapFinder {
     // A second line about the same grant, without the lock's name.
     if (type === 'enter' && taken !== undefined) return;
     if (type === 'enter') this.#enter(state, who, key, line, until);
-    else if (type === 'exit' || type === 'left') this.#exit(state, who, key, line, type === 'left');
+    else if (type === 'exit' || type === 'left' || type === 'releasing') this.#exit(state, who, key, line, type);
     else if (type === 'interrupt') this.#interrupt(who);
     else {
       const own = state.open.findLast((hold) => hold.who === who);
@@ -253,10 +255,12 @@ export class OverlapFinder {
     }
   }
 
-  #exit(state: KeyState, who: string, key: string, line: LogLine, mayHaveLeft: boolean): void {
+  #exit(state: KeyState, who: string, key: string, line: LogLine, type: 'exit' | 'left' | 'releasing'): void {
     this.exits += 1;
     const own = state.open.find((hold) => hold.who === who);
     if (!own && state.latest?.who === who && this.#isRepeated(state.latest.exit, line)) return;
+    const mayHaveLeft = type !== 'releasing' && (state.releasing?.delete(who) || type === 'left');
+    if (type === 'releasing') state.releasing = (state.releasing ?? new Set<string>()).add(who);
     if (own) {
       own.exit = line;
       own.seen = line;
@@ -334,7 +338,7 @@ export class OverlapFinder {
   #stateOf(key: string): KeyState {
     const known = this.#keys.get(key);
     if (known) return known;
-    const state: KeyState = { open: [], enters: 0, latest: undefined, entersAtExit: new Map() };
+    const state: KeyState = { open: [], enters: 0, latest: undefined, entersAtExit: new Map(), releasing: undefined };
     this.#keys.set(key, state);
     return state;
   }

@@ -94,3 +94,18 @@ it.each([
   const attempt = json(2_992, 'w0', { ...ORDERS, msg: 'lock acquired', ...fields });
   expect(await answerOn([[...turns(300), attempt].toSorted()])).toMatch(answer);
 });
+
+describe.each([
+  ['text', (second: number, who: string, did: string) => text(second, `${who} ${did} lock orders`)],
+  ['JSON', (second: number, who: string, did: string) => json(second, who, { ...ORDERS, msg: `${did} lock` })],
+])('releasing and released in %s', (_, write) => {
+  it.each([
+    ['w0 acquired, w0 releasing, w1 acquired, w0 released, w1 releasing, w1 released', /^0: 2 holds/],
+    ['w0 acquired, w1 acquired, w0 releasing, w0 released, w1 releasing, w1 released', /^1/],
+    ['w0 acquired, w0 releasing, w1 acquired, w0 releasing, w1 releasing', /^3: w0 left/],
+    ['w0 acquired, w0 releasing, w0 released, w1 acquired, w0 released, w1 released', /^3: w0 left/],
+  ])('%s', async (steps, answer) => {
+    const lines = steps.split(', ').map((step, second) => write(second, step.slice(0, 2), step.slice(3)));
+    expect(await answerOn([lines])).toMatch(answer);
+  });
+});
