@@ -42,6 +42,7 @@ export interface SomeNames {
 export type Disorder =
   | { readonly why: 'untimed-logs'; readonly logs: readonly string[] }
   | { readonly why: 'incomparable-logs'; readonly logs: readonly string[]; readonly epochs: readonly Epoch[] }
+  | { readonly why: 'unresolved-zones'; readonly zones: readonly string[] }
   | { readonly why: 'unread-dates'; readonly dates: readonly string[] }
   | { readonly why: 'pasted' }
   | { readonly why: 'untimed-line'; readonly lines: readonly [untimed: LogLine, timed: LogLine] }
@@ -81,6 +82,8 @@ const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
   const logs = used.map(({ name }) => name);
   if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) return { why: 'untimed-logs', logs };
   if (used.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
+  const zones = new Set(used.flatMap(({ reading, otherZone }) => [reading.firstTime?.unresolvedZone ?? ''].concat(otherZone ?? [])));
+  if (zones.size > 1) return { why: 'unresolved-zones', zones: [...zones].filter((zone) => zone !== '') };
   const isOneClock = used.length === 1 || used.every(({ reading }) => reading.format === 'operations');
   const epochs = [...new Set(used.flatMap(({ reading, otherEpoch }) => [reading.epoch, otherEpoch].flatMap((epoch) => epoch ?? [])))];
   if (epochs.length > 1 || (epochs.includes('unknown') && !isOneClock)) return { why: 'incomparable-logs', logs, epochs };

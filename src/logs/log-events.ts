@@ -36,6 +36,8 @@ export interface LogSummary {
   readonly hourTwice?: Nanos;
   /** Some times have this origin, which is not that of the first one. */
   readonly otherEpoch?: Epoch;
+  /** The unresolved zone name of some times, if it is not that of the first one. Empty if they have none. */
+  readonly otherZone?: string;
   /** It has dates such as 03/04/2026, and may mean another month than was read. */
   readonly hasAmbiguousDates: boolean;
   /** The first line, in a log whose lines are in order, with a time before that of an earlier line. */
@@ -82,6 +84,7 @@ export class LogEvents implements LogStream {
   #unread: LogSummary['unread'] = { count: 0 };
   readonly #missed = new Map<string | undefined, number>();
   #otherEpoch: Epoch | undefined;
+  #otherZone: string | undefined;
   #hourTwice: Nanos | undefined;
   readonly permits = new Map<string, number>();
   readonly offsets: ZoneChange[] = [];
@@ -105,6 +108,7 @@ export class LogEvents implements LogStream {
       missed: this.#missed,
       hasAmbiguousDates: this.#times.isAmbiguous,
       ...(this.#otherEpoch && { otherEpoch: this.#otherEpoch }),
+      ...(this.#otherZone !== undefined && { otherZone: this.#otherZone }),
       ...(late && { late }),
       ...(this.#hourTwice !== undefined && { hourTwice: this.#hourTwice }),
       ...(backwards && { backwards }),
@@ -179,6 +183,7 @@ export class LogEvents implements LogStream {
     if (!time) return undefined;
     const at = (time.millis - this.#options.zero) * 1e6 + time.nanos;
     if (time.epoch !== this.#reading.epoch) this.#otherEpoch ??= time.epoch;
+    if (time.unresolvedZone !== this.#reading.firstTime?.unresolvedZone) this.#otherZone ??= time.unresolvedZone ?? '';
     if (time.isTwice) this.#hourTwice ??= at;
     const { offset = 0 } = time;
     if (this.offsets.at(-1)?.offset !== offset) this.offsets.push({ from: at, offset });

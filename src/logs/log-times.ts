@@ -1,6 +1,7 @@
 /** Reads the times that logs have: dates in the usual forms, and numbers. */
 import type { Nanos } from '../model/time.ts';
 import { mayComeTwice, offsetIn } from './time-zone.ts';
+import { mayMean, UNCERTAIN_ZONES } from './zone-names.ts';
 
 /**
  * The origin of times. Only times with the same origin can be compared. `local`: dates without a time zone. `daytime`: no date either.
@@ -18,6 +19,8 @@ export interface LogTime {
   readonly precision: Nanos;
   /** Minutes east of Greenwich, if the time names its zone. */
   readonly offset?: number;
+  /** A zone name that gave no offset, such as CST. The time compares only with others of that name. */
+  readonly unresolvedZone?: string;
   /** It names no zone, and its hour comes twice where summer time ends. */
   readonly isTwice?: true;
 }
@@ -56,6 +59,9 @@ const ZONE_NAMES = new Map(
 );
 const OFFSET = '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
 const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
+/** In capitals only. Times without a year take no offset even from a certain name. */
+const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
+const [ZONE_AFTER_TIME, ZONE_IN_TIME] = [new RegExp(`^ ?${ANY_ZONE}`), new RegExp(`[\\d ]${ANY_ZONE}`)];
 
 /** The first that matches is taken, wherever in the line it stands. */
 const FORMS: readonly RegExp[] = [
@@ -132,7 +138,7 @@ export class LogTimes {
   find(line: string): TimeInText | undefined {
     const head = line.slice(0, HEAD);
     const known = this.#form?.exec(head);
-    if (known) return { from: known.index, to: known.index + known[0].length };
+    if (known) return withZoneName(known);
     const seconds = /^\W{0,3}(\d{10}(?:\.\d+)?|\d{13}|\d{16}|\d{19})(?!\d)/.exec(head);
     if (seconds?.[1] !== undefined) {
       const from = seconds[0].length - seconds[1].length;
@@ -140,7 +146,7 @@ export class LogTimes {
     }
     for (const form of FORMS) {
       const match = form.exec(head);
-      if (match) return { from: match.index, to: match.index + match[0].length };
+      if (match) return withZoneName(match);
     }
     return undefined;
   }
@@ -162,7 +168,16 @@ export class LogTimes {
       nanos: rest,
       precision: this.#precision(second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length),
       ...(offset !== undefined && { offset }),
-      ...(isDated && zoneOffset === undefined && mayComeTwice(wall, this.#zone) && { isTwice: true }),
+      ...(zoneOffset === undefined && this.#zoneDoubts(text, isDated ? wall : undefined, offset)),
+    };
+  }
+
+  /** For a time without an offset of its own. `offset`: that of `--zone`. */
+  #zoneDoubts(text: string, wall: number | undefined, offset: number | undefined): Pick<LogTime, 'unresolvedZone' | 'isTwice'> {
+    const name = ZONE_IN_TIME.exec(text)?.[1];
+    return {
+      ...(name !== undefined && !mayMean(name, offset) && { unresolvedZone: name }),
+      ...(wall !== undefined && mayComeTwice(wall, this.#zone) && { isTwice: true }),
     };
   }
 
@@ -218,6 +233,11 @@ export class LogTimes {
     };
   }
 }
+
+const withZoneName = ({ index, input, 0: time }: RegExpExecArray): TimeInText => {
+  const end = index + time.length;
+  return { from: index, to: end + (ZONE_AFTER_TIME.exec(input.slice(end))?.[0].length ?? 0) };
+};
 
 const isDate = (seconds: number): boolean => seconds > EARLIEST && seconds < LATEST;
 

@@ -87,6 +87,8 @@ export class LogWords {
       return `${list(disorder.logs)} cannot be put in order: at least one of them has no times. Judge them one by one, or have the workers write to one file.`;
     if (disorder.why === 'pasted')
       return `These lines seem to be several logs, one after the other, and have no times that can be read. ${WRITE_DATES}`;
+    if (disorder.why === 'unresolved-zones')
+      return `Times in ${list(disorder.zones)} cannot be compared with the others: their offset is not certain. If they are all of one place, name it, such as --zone America/Chicago. Otherwise write full dates with offsets, such as 2026-12-24 03:14:07 -06:00.`;
     if (disorder.why === 'unread-dates')
       return `Dates such as ${list(disorder.dates.slice(0, 2))} cannot be read, and the time of day alone does not put the lines in order. ${WRITE_DATES}`;
     return `The times of ${list(disorder.logs)} cannot be compared: ${whyIncomparable(disorder.epochs)}`;

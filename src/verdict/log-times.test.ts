@@ -18,6 +18,12 @@ describe.each([
   it.each([
     ['2026-03-04 10:00:# EST', '2026-03-04 07:00:# PST', /^1: w1 and w2/],
     ['2026-03-04 10:00:# UTC', 'Mar 04 2026 11:00:# GMT+0100', /^1: w1 and w2/],
+    ['2026-03-04 10:00:# CST', '2026-03-04 10:00:# CST', /^1: w1 and w2/],
+    ['2026-03-04 10:00:# CST', '2026-03-04 10:00:# IST', /^3: Times in CST and IST/],
+    ['2026-03-04 10:00:# CST', '2026-03-04 21:30:# IST', /^3: Times in CST and IST/],
+    ['Wed Mar  4 10:00:# CST 2026', 'Wed Mar  4 10:00:# BST 2026', /^3: Times in CST and BST/],
+    ['2026-03-04 10:00:# CST', '2026-03-04 16:00:#', /^3: Times in CST/],
+    ['Mar  4 10:00:# EST', 'Mar  4 07:00:# PST', /^3: Times in EST and PST/],
     ['2026-03-04T10:00:#Z', '2026-03-04 11:00:#', /^3: .*--zone/],
     ['2026-03-04 10:00:#', 'Mar  4 10:00:#', /^3: .*some have no year/],
     ['2026-03-04 10:00:#', '10:00:#', /^3: .*some have no date/],
@@ -42,6 +48,14 @@ describe.each([
 
 it('finds an overlap on the day on which summer time ends, outside the hour that comes twice', async () => {
   expect(await answerOn([[...w1('2026-10-25 02:10:#'), ...w1('2026-10-25 09:00:#')], w2('2026-10-25 09:00:#')])).toMatch(/^1/);
+});
+
+it('applies --zone only to the zone names that fit it', async () => {
+  const chicago = w1('2026-03-04 10:00:# CST');
+  const options = { zone: 'America/Chicago' };
+  expect(await answerOn([chicago, w2('2026-03-04T16:00:#Z')], options)).toMatch(/^1/);
+  expect(await answerOn([chicago, w2('2026-07-04 10:00:# CDT')], options)).toMatch(/^0/);
+  expect(await answerOn([chicago, w2('2026-03-04 21:30:# IST')], options)).toMatch(/^3: Times in IST/);
 });
 
 it('has no hour twice when summer time begins', async () => {
