@@ -4,9 +4,21 @@ import type { Nanos } from '../model/time.ts';
 /**
  * `left`: an `exit` that may come after the worker has left already. `extend`: the lease was prolonged. `undo`: the last `enter` never happened.
  * `interrupt`: lines of this worker cannot be used, so that nobody knows when it left. `abandon`: the same for one hold.
- * `releasing`: an `exit` that a second one may confirm.
+ * `releasing`: an `exit` that a second one may confirm. `vague-enter`, `vague-exit`: the line may be about something else.
  */
-export const EVENT_TYPES = ['enter', 'exit', 'inside', 'left', 'extend', 'undo', 'interrupt', 'abandon', 'releasing'] as const;
+export const EVENT_TYPES = [
+  'enter',
+  'exit',
+  'inside',
+  'left',
+  'extend',
+  'undo',
+  'interrupt',
+  'abandon',
+  'releasing',
+  'vague-enter',
+  'vague-exit',
+] as const;
 export type LogEventType = (typeof EVENT_TYPES)[number];
 
 const FIRST_SIZE = 1 << 10;

@@ -7,7 +7,7 @@ import type { Nanos } from '../model/time.ts';
 import { EVENT_TYPES } from './event-columns.ts';
 import { FlatJson } from './flat-json.ts';
 import type { LineReader } from './line-reader.ts';
-import { announcesRelease, changeInMessage, isVague } from './lock-words.ts';
+import { announcesRelease, changeInMessage, isCount, isVague, lockPhraseIn } from './lock-words.ts';
 import { Names } from './names.ts';
 import { OUTCOMES, type Roles } from './roles.ts';
 import type { TimeOrder } from './time-order.ts';
@@ -99,7 +99,7 @@ export class FlatReader implements LineReader {
 
   #typeOfMessage(text: string): number {
     const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
-    if (!change) return OTHER;
+    if (!change) return lockPhraseIn(text) && !isCount(text) ? VAGUE : OTHER;
     if (this.#options.roles.explicit.includes(change) && isVague(text)) return VAGUE;
     if (QUALIFIER_IN_TEXT.test(text)) return QUALIFIED;
     return EVENT_TYPES.indexOf(change === 'exit' && announcesRelease(text) ? 'releasing' : change);

@@ -158,6 +158,10 @@ const judgeBy = async (
   await mergeEvents(
     events.map((log) => log.batches()),
     (type, who, key, line, until) => {
+      if (type === 'vague-enter' || type === 'vague-exit') {
+        finder.seeVague(type, who, key, line);
+        return;
+      }
       workers.add(who);
       keys.add(key);
       span.first ??= line;

@@ -47,6 +47,10 @@ export const isVague = (value: string): boolean => {
   return words.length > 1 && !words.some((word) => LOCK_NOUN.test(word)) && !lockPhraseIn(value)?.isExplicit;
 };
 
+/** `got 5 rows` and `3 rows left` are no lock events, even beside the name of a lock. */
+export const isCount = (text: string): boolean =>
+  /\b(?:got|took|returned|dropped) \d+ ?[a-z]*s\b|\b\d+ [a-z]+s (?:left|returned|dropped)\b/i.test(text);
+
 /** Whether the words of an exit announce the release, so that `released` may follow. */
 export const announcesRelease = (text: string): boolean => /releasing|unlocking/i.test(text) && !/released|unlocked/i.test(text);
 

@@ -8,11 +8,11 @@ import type { ZoneChange } from './calendar.ts';
 import type { LogEventType } from './event-columns.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
-import { announcesRelease, mentionsLock } from './lock-words.ts';
+import { announcesRelease, isCount, mentionsLock } from './lock-words.ts';
 import type { LogReading } from './log-reading.ts';
 import { ADDED, itemsOf, type LogRecord } from './log-record.ts';
 import { type LogSource, writerOf } from './log-sources.ts';
-import { type Epoch, LogTimes } from './log-times.ts';
+import { type Epoch, type LogTime, LogTimes } from './log-times.ts';
 import { JepsenReader, operationReader } from './operations.ts';
 import { recordReader, type SeeRecord } from './record-reader.ts';
 import { MonitorReader } from './redis-monitor.ts';
@@ -181,13 +181,17 @@ export class LogEvents implements LogStream {
   #timeIn(text: string): Nanos | undefined {
     const time = this.#times.read(text);
     if (!time) return undefined;
-    const at = (time.millis - this.#options.zero) * 1e6 + time.nanos;
+    const at = this.#sinceZero(time);
     if (time.epoch !== this.#reading.epoch) this.#otherEpoch ??= time.epoch;
     if (time.unresolvedZone !== this.#reading.firstTime?.unresolvedZone) this.#otherZone ??= time.unresolvedZone ?? '';
     if (time.isTwice) this.#hourTwice ??= at;
     const { offset = 0 } = time;
     if (this.offsets.at(-1)?.offset !== offset) this.offsets.push({ from: at, offset });
     return at;
+  }
+
+  #sinceZero({ millis, nanos }: LogTime): Nanos {
+    return (millis - this.#options.zero) * 1e6 + nanos;
   }
 
   #noteTime(line: number, hasTime: boolean): void {
@@ -212,6 +216,17 @@ export class LogEvents implements LogStream {
     if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
   }
 
+  /** Only the merged logs show whether a vague line matters. */
+  #addVague(record: LogRecord, line: number): void {
+    const { roles, asked, epoch } = this.#reading;
+    const event = roles[0] && asked.enter === undefined ? vagueEventIn(record, roles[0]) : undefined;
+    if (!event) return;
+    const { type, who, key } = event;
+    const time = event.time === undefined ? undefined : this.#times.read(event.time);
+    if (time?.epoch !== epoch) return;
+    for (const name of itemsOf(record, key)) this.#order.add({ type, who, key: name, line, at: time ? this.#sinceZero(time) : 0 });
+  }
+
   #recordsTo(): SeeRecord {
     const { roles, asked } = this.#reading;
     const applyAsked = askedRoles(asked);
@@ -221,6 +236,7 @@ export class LogEvents implements LogStream {
       const [event] = roles.flatMap((one) => eventIn(record, one) ?? []);
       if (!event) {
         this.#noteUnread(record, line);
+        this.#addVague(record, line);
         return;
       }
       const { type, who, key, time } = event;
@@ -248,9 +264,21 @@ const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
     type: type === 'exit' ? exitIn(record, roles) : type,
     who: whoIn(record, roles),
     key: roles.key === undefined ? '' : (record[roles.key] ?? ''),
-    time: (roles.time === undefined ? undefined : record[roles.time]) ?? record[ADDED.time],
+    time: timeOf(record, roles),
   };
 };
+
+const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
+  const key = record[roles.key ?? ''] || record[ADDED.key];
+  if (key === undefined) return undefined;
+  const explicit = record[ADDED.change];
+  const change = changeIn(record, roles.change) ?? explicit ?? record[ADDED.vagueChange];
+  if ((change !== 'enter' && change !== 'exit') || isRefused(record) || (!explicit && isCount(record[ADDED.text] ?? ''))) return undefined;
+  return { type: `vague-${change}`, who: whoIn(record, roles), key, time: timeOf(record, roles) };
+};
+
+const timeOf = (record: LogRecord, { time }: Roles): string | undefined =>
+  (time === undefined ? undefined : record[time]) ?? record[ADDED.time];
 
 const exitIn = (record: LogRecord, roles: Roles): LogEventType => {
   if (isRefused(record)) return 'left';

@@ -5,6 +5,7 @@
 import type { Nanos } from '../model/time.ts';
 import type { Chronology, LogLine } from './chronology.ts';
 import type { LogEventType } from './event-columns.ts';
+import { VagueHolds } from './vague-holds.ts';
 
 /** A time for which a worker had the lock. */
 export interface LoggedHold {
@@ -32,9 +33,9 @@ export interface LoggedOverlap {
 /**
  * Why an overlap remains uncertain. `close`: it is shorter than clocks may differ. `coarse`: times are too coarse. `no-exit`: the log does not say when the earlier
  * one left. `twice`: a worker entered twice without leaving. `no-enter`: a worker left that had not entered.
- * `unnamed`: a hold without the name of its lock met one with a name.
+ * `unnamed`: a hold without the name of its lock met one with a name. `vague`: two lines in other words may be a hold that met another.
  */
-export type DoubtKind = 'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter' | 'unnamed';
+export type DoubtKind = 'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter' | 'unnamed' | 'vague';
 
 export interface Doubt {
   readonly kind: DoubtKind;
@@ -109,6 +110,7 @@ export class OverlapFinder {
   readonly #drawn: OpenHold[] = [];
   /** The open holds of all locks. Kept only once a line lacks the name of its lock, so that other logs do not pay for it. */
   #allOpen: Set<OpenHold> | undefined;
+  #vague: VagueHolds | undefined;
   #drawnAfter = 0;
   overlapCount = 0;
   overrunCount = 0;
@@ -164,15 +166,29 @@ export class OverlapFinder {
     }
   }
 
+  seeVague(type: 'vague-enter' | 'vague-exit', who: string, key: string, line: LogLine): void {
+    this.#vague ??= new VagueHolds(this.#options.permitsOf);
+    if (type === 'vague-exit') this.#vague.exit(who, key, line);
+    else this.#vague.enter({ who, key, enter: line }, this.#keys.get(key)?.open ?? []);
+  }
+
   /** Call it after the last event. */
   end(): void {
+    this.#doubtVagueHolds();
     for (const state of this.#keys.values()) for (const hold of [...state.open]) this.#end(state, hold);
   }
 
   /** Call it now and then. */
   forgetIdleKeys(): void {
-    if (this.#keys.size <= KEYS_KEPT) return;
+    if (Math.max(this.#keys.size, this.#vague?.meetings.size ?? 0) <= KEYS_KEPT) return;
+    this.#doubtVagueHolds();
     for (const [key, { open }] of this.#keys) if (open.length === 0) this.#keys.delete(key);
+  }
+
+  #doubtVagueHolds(): void {
+    for (const [key, [vague, { who, enter }]] of this.#vague?.meetings ?? [])
+      if (this.#keys.has(key)) this.#add('vague', [vague, { who, key, enter }]);
+    this.#vague?.meetings.clear();
   }
 
   /** Some programs do not say which lock they release. It is clear if the worker has only one. */
@@ -227,6 +243,7 @@ export class OverlapFinder {
     }
     if (this.#allOpen) this.#trackUnnamed(hold, this.#allOpen);
     state.open.push(hold);
+    this.#vague?.granted(hold, state.open);
     state.enters += 1;
     if (others && others.length >= this.#options.permitsOf(key)) this.#meet(hold, others);
   }

@@ -150,6 +150,8 @@ export class LogWords {
         return `${who} entered${key} (${enter}) and again (${next}), and had not left. A line is missing; or several threads share that name, and --who can name a field that tells them apart; or the lock can be taken twice.`;
       case 'unnamed':
         return `Some lines name their lock, and ${enter} does not: ${who} may have had ${second?.key} while ${second?.who} had it (${next}). Say where the name is with --key; or --key '' if there is one lock.`;
+      case 'vague':
+        return `${enter} may be a lock event in other words: then ${who} had${key} until ${exit}, and so did ${second?.who} (${next}). Name the lines that count with --enter and --exit, such as --enter 'acquired|took' --exit 'released|freed'.`;
       case 'no-enter':
         return `${who} left${key} (${exit}), and no line says when it had entered: others were there before.`;
     }

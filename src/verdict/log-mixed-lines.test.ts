@@ -109,3 +109,32 @@ describe.each([
     expect(await answerOn([lines])).toMatch(answer);
   });
 });
+
+describe.each([2, 300])('a known worker with other words, after %i holds', (count) => {
+  const last = 10 * (count - 1);
+  const sentences = Array.from({ length: count }, (_, turn) => [
+    text(10 * turn, `w${turn % 2} acquired lock orders`),
+    text(10 * turn + 8, `w${turn % 2} released lock orders`),
+  ]).flat();
+
+  it.each([
+    ['text', sentences, (at: number, who: string, did: string) => text(at, `${who} ${did} orders`)],
+    ['JSON', turns(count), (at: number, who: string, did: string) => json(at, who, { ...ORDERS, msg: `${did} job` })],
+    [
+      'a long message',
+      turns(count),
+      (at: number, who: string, did: string) => json(at, who, { ...ORDERS, msg: `the nightly import ${did} its slot` }),
+    ],
+    ['another field', turns(count), (at: number, who: string, did: string) => json(at, who, { ...ORDERS, message: `${did} job` })],
+  ])('prevents a pass only where it would overlap: %s', async (_, lines, write) => {
+    const log = (who: string, from: number, to: number) => [
+      [...lines, write(last + from, who, 'took'), write(last + to, who, 'freed')].toSorted(),
+    ];
+    expect(await answerOn(log('w0', 2, 4))).toMatch(/^3: .*in other words: then w0 had orders/);
+    expect(await answerOn(log('w0', -1, 9))).toMatch(/^3: .*in other words/);
+    expect(await answerOn(log('w1', 2, 4))).toMatch(/^0/);
+    expect(await answerOn(log('w0', 12, 14))).toMatch(/^0/);
+    expect(await answerOn(log('w0', 2, 4), { enter: 'acquired|took', exit: 'released|freed' })).toMatch(/^1/);
+    expect(await answerOn(log('w0', 2, 4), { enter: 'acquired', exit: 'released' })).toMatch(/^0/);
+  });
+});
