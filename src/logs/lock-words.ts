@@ -92,10 +92,12 @@ const NO_NAME =
 const nameAs = (group: string): string =>
   `${NO_NAME}[<]?(?<${group}>"[^"]+"|'[^']+'|\`[^\`]+\`|\\[[^\\]]+\\]|[^\\s"'\`\\]>,;()]+?)[>]?(?=\\s|$|[,;()]|[:.](?:\\s|$))`;
 const KEY = nameAs('key');
+/** `lock orders`, or `Lock('orders')` as Python prints an object. */
+const BEFORE_NAME = `(?:[ :=]+|\\((?=["']))`;
 
 /** Could not release lock orders: not held by this instance. The work is over, and so it lasted until here. */
 const FAILED_RELEASE = new RegExp(
-  `(?:\\bnot|n't|\\bcannot|\\bfail(?:ed|ure)|\\bunable|\\berror)\\s+(?:to\\s+|while\\s+)?(?:(?:releas(?:e|ing)|free(?:ing)?)\\s+(?:the\\s+|a\\s+|its\\s+)?(?:distributed\\s+|redis\\s+)?${NOUN}|unlock(?:ing)?)\\b(?:[ :=]+${FILLER}${KEY})?`,
+  `(?:\\bnot|n't|\\bcannot|\\bfail(?:ed|ure)|\\bunable|\\berror)\\s+(?:to\\s+|while\\s+)?(?:(?:releas(?:e|ing)|free(?:ing)?)\\s+(?:the\\s+|a\\s+|its\\s+)?(?:distributed\\s+|redis\\s+)?${NOUN}|unlock(?:ing)?)\\b(?:${BEFORE_NAME}${FILLER}${KEY})?`,
   'i',
 );
 
@@ -103,18 +105,21 @@ const PHRASES: readonly { readonly form: RegExp; readonly isExplicit: boolean }[
   // lock orders: acquired · lock 'orders' has been released · lock acquired for orders · lock acquired
   {
     form: new RegExp(
-      `\\b${NOUN}\\b(?:(?:[ :=]+|(?=["'[<]))${FILLER}(?!(?:${VERBS})\\b)${KEY})?[ :,-]+(?:(?:is|was|has|been|successfully)\\s+)*${CHANGE}\\b(?:[ :]+${FILLER}${nameAs('keyAfter')})?`,
+      `\\b${NOUN}\\b(?:(?:${BEFORE_NAME}|(?=["'[<]))${FILLER}(?!(?:${VERBS})\\b)${KEY}(?:(?<=["'])\\))?)?[ :,-]+(?:(?:is|was|has|been|successfully)\\s+)*${CHANGE}\\b(?:[ :]+${FILLER}${nameAs('keyAfter')})?`,
       'i',
     ),
     isExplicit: true,
   },
   // acquired lock orders · released the lock on orders · entered critical section
   {
-    form: new RegExp(`\\b${CHANGE}\\s+(?:the\\s+|a\\s+|an\\s+|its\\s+)?${OF_A_KIND}${NOUN}\\b(?:[ :=]+${FILLER}${KEY})?`, 'i'),
+    form: new RegExp(`\\b${CHANGE}\\s+(?:the\\s+|a\\s+|an\\s+|its\\s+)?${OF_A_KIND}${NOUN}\\b(?:${BEFORE_NAME}${FILLER}${KEY})?`, 'i'),
     isExplicit: true,
   },
-  // Locked 'orders'
-  { form: new RegExp(`\\b(?<change>locked|unlocked|unlocking)[ :=]+${FILLER}${KEY}`, 'i'), isExplicit: true },
+  // Locked 'orders', but not: Account locked for user bob
+  {
+    form: new RegExp(`\\b(?<!\\b(?:account|user) (?:is |was )?)(?<change>locked|unlocked|unlocking)[ :=]+${FILLER}${KEY}`, 'i'),
+    isExplicit: true,
+  },
   // started leading, as Kubernetes calls it
   {
     form: /\b(?:(?<enter>started leading|became (?:the )?leader)|stopped leading|no longer (?:the )?leader|leader election lost)\b/i,

@@ -40,7 +40,9 @@ const words = (text: string): readonly string[] => text.split(' ');
 const WORKERS = words(
   'worker workerid workername who owner holder holderidentity client clientid consumer instance instanceid replica node nodeid nodename',
 );
-const HOSTS = words('pod podname hostname host container containername containerid server machine computer logstream logstreamname');
+const HOSTS = words(
+  'pod podname hostname host container containername containerid server machine machinename computer logstream logstreamname',
+);
 const PROCESSES = words('pid processid process procid');
 const THREADS = words('tid thread threadname threadid goroutine');
 const TIMES = words('time timestamp ts datetime date asctime at eventtime t logged created realtimetimestamp');
@@ -144,7 +146,7 @@ export const sharedPrefix = (names: readonly string[]): string => {
 /** More turns that do not fit together than this tell that the field names no worker. */
 const TOLERANCE = 0.05;
 /** Names that each process gives anew. */
-const LOCAL = /^(?:pool|thread|main|exec|http|nio|task|scheduling|\d+$)/i;
+const LOCAL = /^(?:pool|(?:fork|spawn)pool|thread|main|exec|http|nio|task|scheduling|\d+$)/i;
 
 /**
  * Which fields name a worker. Where no field is called so, the right ones are those with which each worker enters and then leaves. So candidates are tried in turn on the
@@ -179,6 +181,8 @@ export const whoFields = (samples: readonly Sample[], change: string, key: strin
     .filter((fields) => fields.length > 0)
     // Two pods have threads of the same names, and their files tell them apart.
     .map((fields) => (varies(ADDED.file) && fields.every(isLocal) ? [ADDED.file, ...fields] : fields));
+  // Async code releases on any thread. If nothing else names the worker, no name fits better than that of the thread.
+  if (varies(thread)) candidates.push([]);
   const rated = candidates.map((fields) => ({ fields, misfits: misfits(samples, fields, change, key) / samples.length }));
   const least = Math.min(...rated.map((one) => one.misfits));
   return rated.find((one) => one.misfits <= least + TOLERANCE)?.fields ?? [];

@@ -138,3 +138,44 @@ describe.each([2, 300])('a known worker with other words, after %i holds', (coun
     expect(await answerOn(log('w0', 2, 4), { enter: 'acquired', exit: 'released' })).toMatch(/^0/);
   });
 });
+
+describe('the habits of common loggers', () => {
+  it.each(["# Lock('$').", "Lock('$') #"])('Celery has the same process names on each host: %s', async (form) => {
+    const task = (process: number, key: string, from: number) =>
+      ['acquired', 'released'].map((did, index) =>
+        text(from + 4 * index, `ForkPoolWorker-${process} ${form.replace('#', did).replace('$', key)}`),
+      );
+    expect(await answerOn([task(1, 'stock', 0), [...task(2, 'mail', 1), ...task(1, 'stock', 6)]])).toMatch(
+      /^0: 3 holds.*b.log.ForkPoolWorker-1 entered stock/,
+    );
+  });
+
+  it.each([
+    [{ MachineName: 'refund' }, 'refund'],
+    [{}, 'b.log'],
+  ])('async code releases on another thread: %j', async (fields, name) => {
+    const serilog = [
+      [-9, 4],
+      [-8, 9],
+      [30, 7],
+      [31, 4],
+    ].map(([second = 0, ThreadId], index) =>
+      JSON.stringify({
+        '@t': isoDate(NOON + 1_000 * second),
+        '@mt': `Lock ${index % 2 ? 'released' : 'acquired'}`,
+        Resource: 'orders',
+        ThreadId,
+        ...fields,
+      }),
+    );
+    expect(await answerOn([hold('w0', 0, 8), serilog])).toMatch(new RegExp(`^0: 3 holds.*after ${name} had left`));
+  });
+
+  it('a locked account is no lock', async () => {
+    const log = (who: string, from: number) =>
+      ['acquired lock orders', 'released lock orders', 'Account locked for user bob'].map((did, index) =>
+        text(from + index, `${who} ${did}`),
+      );
+    expect(await answerOn([log('w0', 0), log('w1', 5)])).toMatch(/^0: 2 holds/);
+  });
+});

@@ -52,7 +52,7 @@ const readingsInWords = ({ format, formatName, roles, fields }: LogReading): str
   return roles.map(({ change, key, who }, index) => {
     const isField = fields.includes(change);
     return `${index === 0 ? `read as ${formatName}` : 'and other lines'}: ${list([
-      `the worker is ${who.length === 0 ? 'not named' : who.join(' and ')}`,
+      `the worker is ${who.length === 0 ? 'not named' : who.join(' plus ')}`,
       `the lock ${key === undefined ? 'has no name' : `is ${key}`}`,
       ...(isField ? [`${change} says what happened`] : change === ADDED.asked.change ? [`${change} say what happened`] : []),
     ])}`;
