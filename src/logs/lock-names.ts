@@ -13,6 +13,9 @@ export const lockNamesIn = (record: LogRecord): string[] =>
     field === ADDED.key || namesOf(field).some((name) => KEYS.includes(name)) ? value : [],
   );
 
+/** What the names of one kind of lock share: `orders` for `orders:4711`. Empty for numbers and hashes. */
+export const stemOf = (name: string): string => /^(?![a-f]*\d)\W*[a-z]+/i.exec(name)?.[0] ?? '';
+
 /** Which field names the lock: one of its own, or the sentence. A token that is new for each hold is no name. */
 export const keyField = (samples: readonly Sample[], change: string): string | undefined => {
   // Some programs do not say which lock they release.

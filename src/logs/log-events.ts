@@ -8,6 +8,7 @@ import type { ZoneChange } from './calendar.ts';
 import type { LogEventType } from './event-columns.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
+import { stemOf } from './lock-names.ts';
 import { announcesRelease, isCount, mentionsLock } from './lock-words.ts';
 import type { LogReading } from './log-reading.ts';
 import { ADDED, itemsOf, type LogRecord } from './log-record.ts';
@@ -218,10 +219,12 @@ export class LogEvents implements LogStream {
 
   /** Only the merged logs show whether a vague line matters. */
   #addVague(record: LogRecord, line: number): void {
-    const { roles, asked, epoch } = this.#reading;
+    const { roles, asked, epoch, lockStems } = this.#reading;
     const event = roles[0] && asked.enter === undefined ? vagueEventIn(record, roles[0]) : undefined;
     if (!event) return;
     const { type, who, key } = event;
+    // Noise such as `got request` would fill the window in which events can be sorted.
+    if (key === record[ADDED.key] && !lockStems.includes(stemOf(key))) return;
     const time = event.time === undefined ? undefined : this.#times.read(event.time);
     if (time?.epoch !== epoch) return;
     for (const name of itemsOf(record, key)) this.#order.add({ type, who, key: name, line, at: time ? this.#sinceZero(time) : 0 });

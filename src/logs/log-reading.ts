@@ -7,7 +7,7 @@ import type { Nanos } from '../model/time.ts';
 import { type AskedRoles, askedRoles } from './asked-roles.ts';
 import { withoutCopies } from './copied-lines.ts';
 import { lineIn } from './line-reader.ts';
-import { isVaguelyNamed, keyField, lockNamesIn, possibleKeyField, wholeKey } from './lock-names.ts';
+import { isVaguelyNamed, keyField, lockNamesIn, possibleKeyField, stemOf, wholeKey } from './lock-names.ts';
 import { changeInField, isVague, MAY_BE_EXPLICIT, MAY_TELL } from './lock-words.ts';
 import { ADDED, type LogRecord } from './log-record.ts';
 import { type LogSource, writerOf } from './log-sources.ts';
@@ -47,6 +47,8 @@ export interface LogReading {
   readonly firstLine: string;
   /** Names of the fields in the samples. */
   readonly fields: readonly string[];
+  /** The stems of the lock names in the samples of all logs. */
+  readonly lockStems: readonly string[];
   readonly firstTime?: LogTime;
   readonly epoch?: Epoch;
   readonly precision: Nanos;
@@ -172,6 +174,7 @@ export const readingsOf = async (
   const distinct = withoutCopies(logs);
   const together = allRolesOf(distinct ?? logs);
   const isOneFormat = logs.every((log) => log.format !== 'records' || fits(log, together));
+  const lockStems = [...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf)))];
   return logs.map((log): LogReading => {
     const shared = together.filter(({ change }) => log.records.some((record) => record[change] !== undefined));
     const roles = isOneFormat && shared.length > 0 ? shared : allRolesOf([log]);
@@ -188,6 +191,7 @@ export const readingsOf = async (
       fields: [...new Set(log.records.flatMap((record) => Object.keys(record)))].filter(
         (name) => !name.includes(' ') && !name.startsWith('--'),
       ),
+      lockStems,
       ...(time && { firstTime: time, epoch: time.epoch }),
       precision: Math.max(time?.precision ?? 1, ...roles.flatMap((one) => coarsePrecisions(log, one))),
       unreadDates: time?.epoch === 'daytime' ? datesIn(log.records) : [],

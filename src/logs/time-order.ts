@@ -16,6 +16,7 @@ export const LATE: Nanos = nanos(1_000);
 
 const NEVER = Number.POSITIVE_INFINITY;
 const INTERRUPT = EVENT_TYPES.indexOf('interrupt');
+const VAGUE = [EVENT_TYPES.indexOf('vague-enter'), EVENT_TYPES.indexOf('vague-exit')];
 
 /** A line of a worker that is older than its predecessor. */
 export interface LateLine {
@@ -126,6 +127,7 @@ export class TimeOrder {
     const { who, at, line, types } = this.#events;
     const latest = new Map<number, number>();
     for (const place of places) {
+      if (VAGUE.includes(types[place] ?? 0)) continue;
       const worker = who[place] ?? 0;
       const before = latest.get(worker);
       const by = before === undefined ? 0 : (at[before] ?? 0) - (at[place] ?? 0);

@@ -26,6 +26,10 @@ describe('lines about other things', () => {
     expect(await answerOn([[...turns(2), ...noise].toSorted()])).toMatch(/^0: 2 holds/);
   });
 
+  it('may be out of order', async () => {
+    expect(await answerOn([[...turns(2), json(1, 'w0', { ...ORDERS, msg: 'got reply' })]])).toMatch(/^0/);
+  });
+
   it('do not hide the lock, however many come first', async () => {
     const noise = Array.from({ length: 30_000 }, (_, index) =>
       text(index, `w${Math.floor(index / 2) % 2} ${index % 2 === 0 ? 'acquired' : 'released'} connection`),
