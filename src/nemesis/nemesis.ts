@@ -47,6 +47,8 @@ export interface NemesisOptions {
 
 /** After so many refusals in a row, the lock is taken to refuse all contenders on purpose. */
 const REFUSALS = 3;
+/** How long an interrupted run waits for an injection that is under way. */
+const SETTLE_LIMIT: Millis = 2_000;
 
 export class Nemesis {
   readonly #options: NemesisOptions;
@@ -213,7 +215,12 @@ export class Nemesis {
     // A fault on servers tests the lock from its first moment, one on the holder only once it has taken effect.
     const hitsHolder = this.#triggeredBy !== undefined && fault.targets.includes(this.#triggeredBy);
     if (!hitsHolder) onLanded();
-    await within(limit, `injecting ${fault.words}`, fault.inject(), signal);
+    const injecting = fault.inject();
+    await within(limit, `injecting ${fault.words}`, injecting, signal).catch(async (error: unknown) => {
+      // A healing that overtook its injection would leave the fault in place, and wait for its proof in vain.
+      if (signal.aborted) await within(SETTLE_LIMIT, fault.words, injecting).catch(() => {});
+      throw error;
+    });
     const injectedAt = clock.now();
     if (hitsHolder) onLanded();
     const proof = await within(limit, `proving ${fault.words}`, fault.prove(), signal).catch((error: unknown): Proof => {
