@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { clockFrom, newOrigin } from '../model/time.ts';
+import { clockFrom, nanos, newOrigin } from '../model/time.ts';
 import { ObservedCustomLock } from './custom-lock.ts';
 import type { DriverGrant } from './driver.ts';
 import { KeyLookup } from './key-lookup.ts';
@@ -35,4 +35,30 @@ it('asks servers that do not show the lock only when an attempt is over', async 
   grants[0]?.({});
   expect(await granted).toMatchObject({ outcome: 'granted' });
   expect(asked).toBe(1);
+});
+
+it.each([
+  ['a late request has set on other servers is no lease', ['redis-4', 'redis-5'], false],
+  ['a minority of its servers has renewed is what the holder relies on', ['redis-1', 'redis-2'], true],
+])('a key that %s', async (_, later, isRunning) => {
+  const clock = clockFrom(newOrigin());
+  let nodes = ['redis-1', 'redis-2', 'redis-3'];
+  const find = async () => {
+    const until = clock.now() + nanos(60_000);
+    const answers = nodes.map((node) => ({ node, said: 'granted', at: 0 }));
+    return { held: [{ token: 'mine', answers, isMinority: nodes.length < 3, until, latestEnd: until }], complete: true, from: clock.now() };
+  };
+  const lock = new ObservedCustomLock({
+    driver: { acquire: async () => ({}) },
+    lookup: { find },
+    refusals: async () => [],
+    otherHolders: { has: () => false, knows: () => false },
+    key: 'orders',
+    ttl: 60_000,
+    attemptLength: 60_000,
+    clock,
+  } as never);
+  await lock.acquire();
+  nodes = later;
+  expect(Number((await lock.currentLease('mine'))?.latestEnd) > clock.now()).toBe(isRunning);
 });

@@ -1,4 +1,5 @@
 /** Lets a contender use a custom lock like any other lock. What the driver does not report is read from the servers. */
+import { grantingNodes } from '../history/grant.ts';
 import type { ReportedTraits } from '../model/custom-lock.ts';
 import { pause } from '../model/deadline.ts';
 import { messageOf } from '../model/errors.ts';
@@ -43,6 +44,8 @@ export class ObservedCustomLock implements Lock {
   /** The end of the latest grant's lease, as seen at the grant. */
   #leaseEnd: Nanos = 0;
   #releasedToken: string | undefined;
+  /** The servers that had the key of the latest grant. */
+  #votes: readonly string[] = [];
   readonly extend?: NonNullable<Lock['extend']>;
 
   constructor(options: CustomLockOptions) {
@@ -119,6 +122,7 @@ export class ObservedCustomLock implements Lock {
       ownKey = this.#ownKeyIn(found, token);
     }
     this.#leaseEnd = ownKey?.until ?? 0;
+    this.#votes = ownKey ? grantingNodes(ownKey) : [];
     if (ownKey && ownKey.until > clock.now())
       return { ...grant, token: ownKey.token, ...this.#leaseOf(ownKey, found.from, reportedEnd), answers: ownKey.answers };
     if (!ownKey && !found.complete) return { ...grant, unknownLease: { reason: 'not every server told who has the lock' } };
@@ -143,9 +147,13 @@ export class ObservedCustomLock implements Lock {
     const found = key === undefined ? undefined : await lookup.find(key);
     // Where all holders write the same value, the key may be another holder's.
     if (!found || otherHolders.knows(token)) return undefined;
+    const own = found.held.find((one) => one.token === token);
+    // A request that reaches a silent server after the grant sets a younger key there. That is no renewal.
+    const isStraggler = own?.isMinority === true && !grantingNodes(own).some((node) => this.#votes.includes(node));
+    if (own && !isStraggler) return own;
     // Some locks change the value of their key. Only a missing key means that the lease is over.
-    const isGone = found.complete && found.held.length === 0;
-    return isGone ? { until: Number.NEGATIVE_INFINITY, latestEnd: clock.now() } : found.held.find((one) => one.token === token);
+    const isGone = found.complete && (isStraggler || found.held.length === 0);
+    return isGone ? { until: Number.NEGATIVE_INFINITY, latestEnd: clock.now() } : undefined;
   }
 
   async #extendBy(extend: () => Promise<void>, token: string): Promise<ReleaseOrExtension> {

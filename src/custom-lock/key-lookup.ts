@@ -25,6 +25,8 @@ export interface HeldKey {
   readonly token: string;
   /** What each server that grants locks says to this value. */
   readonly answers: readonly NodeAnswer[];
+  /** Fewer servers have it than a lock needs. */
+  readonly isMinority: boolean;
   /** The lease runs at least until `until`, and at most until `latestEnd`. `Infinity`: it has no end. */
   readonly until: Nanos;
   readonly latestEnd: Nanos;
@@ -79,7 +81,7 @@ export class KeyLookup implements AsyncDisposable {
       const left = nanos(leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0);
       const answers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
       const atMost = leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + left + nanos(leaseStep);
-      return { token, answers, until: from + left, latestEnd: atMost, count: copies.length };
+      return { token, answers, isMinority: copies.length < quorum, until: from + left, latestEnd: atMost, count: copies.length };
     });
     return {
       held: held.toSorted((one, other) => other.count - one.count || other.until - one.until),
