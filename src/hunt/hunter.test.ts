@@ -58,14 +58,19 @@ describe('a hunt', () => {
     expect(isTimeOver).toBe(false);
   });
 
+  it('finds that a race needs no fault', async () => {
+    const { finds } = await huntWith(({ lock, seed, story }) => !lock && (seed === 'a-2' || story.recovery.grants > 10) && THEFT);
+    expect(finds).toMatchObject([{ story: { steps: [], workload: { contenders: 2 } }, count: 10 }]);
+  });
+
   it('goes on after a standstill, and reports it once', async () => {
     const { causes } = await huntWith((run) => !run.lock && (run.seed.startsWith('a-50') ? THEFT : STANDSTILL));
     expect(causes).toEqual(['standstill', 'stolen-key']);
   });
 
   it('finds nothing in a failure that the built-in lock shares, unless asked to', async () => {
-    expect((await huntWith(() => THEFT, 20)).tally.shared).toBe(4);
-    expect((await huntWith(() => THEFT, 20)).causes).toEqual([]);
+    expect((await huntWith(() => THEFT, 24)).tally.shared).toBe(3);
+    expect((await huntWith(() => THEFT, 24)).causes).toEqual([]);
     expect((await huntWith(() => OF_ITS_KIND, 50, { scope: 'any' })).causes).toEqual(['split-brain']);
   });
 

@@ -8,6 +8,7 @@ import type { RunResult } from '../model/verdict.ts';
 import { referenceOf } from '../planning/expected-outcome.ts';
 import { withDeadline } from '../run/run-deadline.ts';
 import { type Cause, causeOf, type Scope } from './cause.ts';
+import { contentionAlone } from './reductions.ts';
 import { shrink } from './shrink.ts';
 import type { StoryRunner } from './story-runner.ts';
 import { onWorkers } from './workers.ts';
@@ -52,11 +53,16 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   const { runner, jobs, signal, doing } = options;
   const trials = new Trials(failure, options);
   doing(`${failure.cause.name}: running it again`);
-  await trials.repeat(failure.story, REPEATS, REPEATS - 1);
-  const first = trials.findOf(failure.story);
-  if (!first.isRepeatable) return first;
-  if ((await trials.control(failure.story)) === 'fails') return 'shared';
-  const smaller = await shrink(failure.story, {
+  const race = contentionAlone(failure.story);
+  const [mayBeRace, failsEachTime] = await Promise.all([
+    failure.story.steps.length > 0 && runner.canRun(race) && trials.repeat(race, 1, 1),
+    trials.repeat(failure.story, REPEATS, REPEATS),
+  ]);
+  const isRace = mayBeRace && (await trials.repeat(race, REPEATS - 1, REPEATS - 1));
+  const start = isRace ? race : failure.story;
+  if (!isRace && !failsEachTime) return trials.findOf(start);
+  if ((await trials.control(start)) === 'fails') return 'shared';
+  const smaller = await shrink(start, {
     jobs,
     signal,
     fails: async (story, runs) => runner.canRun(story) && (await trials.repeat(story, runs, runs)),
@@ -64,12 +70,12 @@ export const investigate = async (failure: Failure, options: InvestigationOption
       doing(`${failure.cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`),
   });
   // Three lucky runs may have made the story too small. Then an earlier one is the find.
-  for (const story of [...smaller.toReversed(), failure.story]) {
+  for (const story of [...smaller.toReversed(), start]) {
     const uncounted = trials.findOf(story);
     if (signal.aborted) return uncounted;
     doing(`${failure.cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
     trials.reset(story);
-    const isReliable = await trials.repeat(story, COUNTED, story === failure.story ? 0 : RELIABLE);
+    const isReliable = await trials.repeat(story, COUNTED, story === start ? 0 : RELIABLE);
     if (signal.aborted) return uncounted;
     if (!isReliable) continue;
     const control = await trials.control(story);

@@ -16,13 +16,25 @@ export const reductionsOf = (story: Story): Reduction[] => {
   });
 };
 
+/** Enough turns for a race between contenders to happen each time. */
+const TURNS = 60;
+
+/** The story without any step, and with contenders that ask as often as they can. A race needs no fault, only many tries. */
+export const contentionAlone = (story: Story): Story => {
+  const { workload, ...rest } = withRoles(withoutSteps(story, story.steps), {});
+  return {
+    ...rest,
+    workload: { ...workload, contenders: Math.max(3, workload.contenders), hold: [10, 20], think: [0, 2], retry: [0, 2] },
+    recovery: { grants: TURNS, within: story.recovery.within + TURNS * 1_000 },
+  };
+};
+
 const isGate = (step: Step): boolean => 'let' in step || 'keep' in step;
 
 function* fewerSteps(story: Story): Generator<Reduction> {
   const { steps } = story;
   const without = (name: string, removed: readonly Step[]): Reduction => ({ name: `without ${name}`, story: withoutSteps(story, removed) });
   const faults = steps.filter((step) => 'inject' in step);
-  yield without('any step', steps);
   for (let size = Math.ceil(faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
     for (let from = 0; from < faults.length; from += size) {
       const removed = faults.slice(from, from + size);
@@ -105,7 +117,8 @@ function* simplerRoles(story: Story): Generator<Reduction> {
       story: withRoles(story, { ...roles, [name]: simpler }),
     });
     yield as('like the others', {});
-    if (role.hold && canHalve(role.hold[0])) yield as('holds half as long', { ...role, hold: [half(role.hold[0]), half(role.hold[1])] });
+    if (role.hold && role.hold[0] > story.workload.ttl / 2)
+      yield as('holds half as long', { ...role, hold: [half(role.hold[0]), half(role.hold[1])] });
   }
 }
 

@@ -35,7 +35,9 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   return [
     ` ${style.red(style.fail)} ${cause.name}: ${cause.sentence}`,
     `   ${rateInWords(find)}${isShrunk ? '' : isRepeatable ? ' Shrinking was cut short.' : ' It is not shrunk.'}`,
-    ...(cause.name === 'standstill' ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`] : []),
+    ...(cause.name === 'standstill'
+      ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`]
+      : []),
     `   Scenario  ${style.text(file)}   ${size}`,
     `   Again     ${style.text(command)}`,
     `   ${isShrunk ? 'Report    npx redlock-chaos report' : 'Shrink    npx redlock-chaos shrink'} ${style.text(folder)}`,
