@@ -1,5 +1,4 @@
 /** Lets a contender use a custom lock like any other lock. What the driver does not report is read from the servers. */
-import { grantingNodes } from '../history/grant.ts';
 import type { ReportedTraits } from '../model/custom-lock.ts';
 import { pause } from '../model/deadline.ts';
 import { messageOf } from '../model/errors.ts';
@@ -44,8 +43,8 @@ export class ObservedCustomLock implements Lock {
   /** The end of the latest grant's lease, as seen at the grant. */
   #leaseEnd: Nanos = 0;
   #releasedToken: string | undefined;
-  /** The servers that had the key of the latest grant. */
-  #votes: readonly string[] = [];
+  /** The latest grant had its key on enough servers. */
+  #hadQuorum = false;
   readonly extend?: NonNullable<Lock['extend']>;
 
   constructor(options: CustomLockOptions) {
@@ -122,7 +121,7 @@ export class ObservedCustomLock implements Lock {
       ownKey = this.#ownKeyIn(found, token);
     }
     this.#leaseEnd = ownKey?.until ?? 0;
-    this.#votes = ownKey ? grantingNodes(ownKey) : [];
+    this.#hadQuorum = ownKey?.isMinority === false;
     if (ownKey && ownKey.until > clock.now())
       return { ...grant, token: ownKey.token, ...this.#leaseOf(ownKey, found.from, reportedEnd), answers: ownKey.answers };
     if (!ownKey && !found.complete) return { ...grant, unknownLease: { reason: 'not every server told who has the lock' } };
@@ -148,11 +147,11 @@ export class ObservedCustomLock implements Lock {
     // Where all holders write the same value, the key may be another holder's.
     if (!found || otherHolders.knows(token)) return undefined;
     const own = found.held.find((one) => one.token === token);
-    // A request that reaches a silent server after the grant sets a younger key there. That is no renewal.
-    const isStraggler = own?.isMinority === true && !grantingNodes(own).some((node) => this.#votes.includes(node));
-    if (own && !isStraggler) return own;
+    // A late request or a failed renewal leaves younger keys on a minority. They outlive the lease, and do not renew it.
+    const hasLostQuorum = this.#hadQuorum && own?.isMinority === true;
+    if (own && !hasLostQuorum) return own;
     // Some locks change the value of their key. Only a missing key means that the lease is over.
-    const isGone = found.complete && (isStraggler || found.held.length === 0);
+    const isGone = found.complete && (hasLostQuorum || found.held.length === 0);
     return isGone ? { until: Number.NEGATIVE_INFINITY, latestEnd: clock.now() } : undefined;
   }
 
