@@ -20,7 +20,8 @@ export const writeScenario = (scenario: Pick<Scenario, 'name' | 'sentence' | 'st
   const document = new Document({ ...scenario, stories }, { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }) {
-      if (isScalar(key) && isCollection(value)) value.flow = ![...LONG, ...Object.keys(stories)].includes(String(key.value));
+      if (isScalar(key) && isCollection(value))
+        value.flow = value.items.length === 0 || ![...LONG, ...Object.keys(stories)].includes(String(key.value));
     },
   });
   document.commentBefore = comment.map((line) => ` ${line}`).join('\n');

@@ -48,6 +48,6 @@ const optionsFor = ({ name, customLock }: LockDefinition, { env = {}, server = [
     ...compose,
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
     ...Object.keys(env).flatMap((variable) => ['--env', on === 'other' ? `${variable}=…` : variable]),
-    ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', `./${relative('.', source.file)}`]),
+    ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
   ];
 };

@@ -1,44 +1,58 @@
-/** A hunt from the command line: it finds a mistake, and writes a scenario that shows it again. */
-// @module-tag long
-import { readdirSync, readFileSync } from 'node:fs';
+/** `hunt` and `shrink` from the command line. Each test waits for what the command says, so that none depends on the speed of the machine. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { leftBehind, RunningCommand } from '../command.fixture.ts';
+import { leftBehind, RunningCommand, redlockChaos } from '../command.fixture.ts';
 
-it('finds a lock that deletes the key of others, and hands back a scenario that stands by itself', async () => {
-  using hunt = new RunningCommand(['hunt', '--lock', 'redlock-plain-del', '--seed', 'a', '--infra', 'local', '--for', '90s']);
-  const { code, stdout, stderr } = await hunt.finished;
-  expect(stdout, stderr).toMatch(/It happened in \d+ of 10 runs of found-a-\d+\.yaml/);
+const LOCAL = ['--infra', 'local', '--jobs', '2', '--json'];
+
+const interrupted = async (command: RunningCommand, words: string) => {
+  await command.says(words);
+  command.child.kill('SIGINT');
+  const { code, stdout } = await command.finished;
+  expect(code).toBe(130);
+  return JSON.parse(stdout);
+};
+
+it('hands back what it has found on Ctrl-C, and `shrink` finishes it', async () => {
+  using hunt = new RunningCommand(['hunt', '--lock', 'single-same-token', '--seed', 'a', ...LOCAL]);
+  const { finds } = await interrupted(hunt, 'fencing: shrinking');
+  expect(finds).toMatchObject([{ cause: 'fencing', shrunk: false }]);
+  expect(hunt.runs).toEqual([join(hunt.folder, finds[0].folder)]);
+
+  using shrink = new RunningCommand(['shrink', ...hunt.runs, ...LOCAL]);
+  const { code, stdout, stderr } = await shrink.finished;
+  const [find] = JSON.parse(stdout).finds;
+  expect(find, stderr).toMatchObject({ cause: 'fencing', shrunk: true, runs: 10 });
   expect(code).toBe(1);
-  const [file = ''] = readdirSync(hunt.folder).filter((name) => name.endsWith('.yaml'));
-  const scenario = readFileSync(join(hunt.folder, file), 'utf8');
-  using run = new RunningCommand(
-    ['run', './found.yaml', '--lock', 'redlock-plain-del,redlock', '--infra', 'local', '--json'],
-    {},
-    { 'found.yaml': scenario },
-  );
-  const { runs } = JSON.parse((await run.finished).stdout);
-  expect(runs).toMatchObject([{ lock: 'redlock-plain-del' }, { lock: 'redlock', asExpected: true }]);
+
+  using run = new RunningCommand(['run', join(shrink.folder, find.file), '--lock', 'single-same-token', ...LOCAL]);
+  expect(JSON.parse((await run.finished).stdout).runs).toMatchObject([
+    { verdict: 'violated', mistakes: expect.arrayContaining(['fencing']) },
+  ]);
+  expect(await leftBehind()).toEqual([]);
 });
 
-it('says what it has tried when time is over, and goes on from there', async () => {
-  const words = ['hunt', '--lock', 'redlock', '--infra', 'local', '--for', '5s'];
-  using hunt = new RunningCommand([...words, '--seed', 'b']);
-  const { code, stdout, stderr } = await hunt.finished;
-  expect(stdout, stderr).toMatch(/^ Nothing found: \d+ runs?, .*pairs of moment and fault tried/);
-  expect(code).toBe(0);
-  const state = readFileSync(join(hunt.folder, '.redlock-chaos', 'hunt.json'), 'utf8');
-  expect(JSON.parse(state)).toEqual({ lock: 'redlock', seed: 'b', next: expect.any(Number) });
+it('takes its lock from the configuration, and resumes with its seed and figures', async () => {
+  const configuration = { 'redlock-chaos.yaml': 'lock: single\n' };
+  using first = new RunningCommand(['hunt', '--seed', 'b', ...LOCAL], {}, configuration);
+  const { runs } = await interrupted(first, ': 1 run');
+  const state = readFileSync(join(first.folder, '.redlock-chaos', 'hunt.json'), 'utf8');
+  const restored = ['sh', '-c', 'mkdir .redlock-chaos && mv hunt.json .redlock-chaos && exec "$@"', 'sh'];
+  using second = new RunningCommand(['hunt', '--resume', '--for', '1s', ...LOCAL], {}, { ...configuration, 'hunt.json': state }, restored);
+  const summary = JSON.parse((await second.finished).stdout);
+  expect(summary).toMatchObject({ seed: 'b', finds: [] });
+  expect(summary.runs).toBeGreaterThanOrEqual(runs);
   expect(await leftBehind()).toEqual([]);
 });
 
 it.each([
   [['hunt'], /^redlock-chaos: hunt: which lock\?/],
-  [['hunt', '--lock', 'single', '--resume'], /^redlock-chaos: --resume: no hunt has ended here/],
+  [['hunt', '--lock', 'single', '--resume', ...LOCAL], /^redlock-chaos: --resume: no hunt has ended here/],
+  [['hunt', '--lock', 'single', '--ignore', 'nothing'], /--ignore nothing.*stolen-key/],
   [['shrink', 'nowhere'], /nowhere: not the folder of a run/],
 ])('refuses %j in one line', async (words, message) => {
-  using command = new RunningCommand(words);
-  const { code, stderr } = await command.finished;
+  const { code, stderr } = await redlockChaos(...words);
   expect(stderr).toMatch(message);
   expect(code).toBe(64);
 });
