@@ -9,12 +9,12 @@ import { wrap } from '../../report/text/wrap.ts';
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
     ...(apart === undefined ? [] : [`two holders ${duration(apart)} apart`]),
-    ...(servers === undefined ? [] : [`${plural(servers, 'server')} left with a holder's key`]),
+    ...(servers === undefined ? [] : [`a holder's key on only ${plural(servers, 'server')}`]),
   ].join('; ');
 
 /** `known`: how many combinations a hunt can draw here. */
 export const progressInWords = ({ runs, tried, nearest }: Tally, known: number): string =>
-  [plural(runs, 'run'), `${tried.length} of ${known} tried`, nearestInWords(nearest)].filter(Boolean).join(', ');
+  [plural(runs, 'run'), `${tried.length} of ${known} combinations tried`, nearestInWords(nearest)].filter(Boolean).join(', ');
 
 export const rateInWords = ({ count, runs, survivor }: Find): string =>
   `It happened in ${count} of ${plural(runs, 'run')}${survivor === undefined ? '' : `, and not with the built-in lock ${survivor}`}.`;
@@ -58,13 +58,15 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
   const outcome = finds.length > 0 ? plural(finds.length, 'find') : judged > 0 ? 'Nothing found' : 'No answer';
   const sentences = [
     `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They tried ${tried.length} of ${known} combinations of moment, fault and duration.`,
-    finds.length === 0 && nearestInWords(nearest) && `Nearest call: ${nearestInWords(nearest)}.`,
+    finds.length === 0 && nearestInWords(nearest) && `Nearest call in a safe run: ${nearestInWords(nearest)}.`,
     shared > 0 &&
-      `In ${plural(shared, 'run')} the lock failed as the built-in lock of its kind does, such as with a holder that is stopped past its lease. Only --any-failure counts that.`,
+      `In ${plural(shared, 'run')} the lock failed as the built-in lock of its kind does, such as with a holder that is stopped past its lease. --any-failure shows such a run.`,
     unconfirmed > 0 && `${plural(unconfirmed, 'failure')} that a busy machine can cause could not be repeated.`,
     judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
     runs === 0 && 'It ended before its first run did.',
-    finds.length === 0 && judged > 0 && 'That is no proof that the lock is safe. To go on from here, add --resume.',
+    finds.length === 0 &&
+      judged > 0 &&
+      'A hunt cannot prove that a lock is safe, and leaves Redis failovers and lost disks to `run`. To go on, add --resume.',
   ];
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
 };
