@@ -1,5 +1,5 @@
 /** What is known of the order of two lines. */
-import type { Nanos } from '../model/time.ts';
+import { type Millis, millis, type Nanos } from '../model/time.ts';
 
 /** A line of a log. */
 export interface LogLine {
@@ -16,11 +16,15 @@ export interface ChronologyOptions {
   /** By how much clocks may differ. */
   readonly clockError: Nanos;
   readonly logs: readonly TimedLog[];
+  /** The time from which `at` counts. */
+  readonly zero: Millis;
 }
 
 export interface TimedLog {
   /** The resolution of its times. */
   readonly precision: Nanos;
+  /** The resolution of its times with a fraction. It is finer where only some workers write whole seconds. */
+  readonly finestPrecision: Nanos;
   /** Whether its lines stand as they were written, and not as several logs were put together. */
   readonly isInOrder: boolean;
 }
@@ -29,11 +33,13 @@ export class Chronology {
   readonly by: 'line' | 'at';
   readonly clockError: Nanos;
   readonly #logs: readonly TimedLog[];
+  readonly #zero: Millis;
 
-  constructor({ by, clockError, logs }: ChronologyOptions) {
+  constructor({ by, clockError, logs, zero }: ChronologyOptions) {
     this.by = by;
     this.clockError = clockError;
     this.#logs = logs;
+    this.#zero = zero;
   }
 
   /** Whether `one` was certainly written before `other`. */
@@ -48,7 +54,10 @@ export class Chronology {
     return precision > this.clockError && Math.abs(other.at - one.at) < precision;
   }
 
-  precisionOf({ log }: LogLine): Nanos {
-    return this.#logs[log]?.precision ?? 1;
+  precisionOf({ log, at }: LogLine): Nanos {
+    const timed = this.#logs[log];
+    if (!timed) return 1;
+    const { precision, finestPrecision } = timed;
+    return finestPrecision < precision && Math.round(this.#zero + millis(at)) % 1_000 !== 0 ? finestPrecision : precision;
   }
 }

@@ -133,14 +133,15 @@ const judgeBy = async (
   const events = streamsOf(sources, readings, { by, zero });
   const { clockError = isOneClock ? 0 : CLOCK_ERROR, zone, permits = 1, ttl, oncePer } = options;
   const timed = readings.map(
-    ({ precision }, log): TimedLog => ({
+    ({ precision, firstTime }, log): TimedLog => ({
       precision,
+      finestPrecision: firstTime?.precision ?? precision,
       get isInOrder() {
         return events[log]?.facts.summary.isInOrder ?? true;
       },
     }),
   );
-  const chronology = new Chronology({ by, clockError, logs: timed });
+  const chronology = new Chronology({ by, clockError, logs: timed, zero });
   const calendar = new Calendar({
     zero,
     ...(zone !== undefined && { zone }),

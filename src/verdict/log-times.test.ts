@@ -41,6 +41,11 @@ describe.each([
     expect(await answerOn(arrange([between('w1', '10:00:10.100', '10:00:20.700'), w2('10:00:#')]))).toMatch(/^3: .*too coarse/);
   });
 
+  it('whole seconds of a third worker do not blur the times of two others', async () => {
+    const first = [...between('w1', '10:00:10.100', '10:00:10.900'), ...between('w3', '10:00:20', '10:00:30')];
+    expect(await answerOn(arrange([first, between('w2', '10:00:10.400', '10:00:11.200')]))).toMatch(/^1: .*500 ms/);
+  });
+
   it('times without dates do not tell on which side of midnight a log begins', async () => {
     expect(await answerOn(arrange([w2('00:00:#'), between('w1', '23:59:50', '00:00:50')]))).toMatch(/^3: .*no dates/);
   });
