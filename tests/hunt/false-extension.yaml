@@ -1,14 +1,14 @@
-# Found by redlock-chaos. It happened in 10 of 10 runs, and not with the built-in lock single.
+# Found by redlock-chaos. It happened in 9 of 10 runs, and not with the built-in lock single.
 # npx redlock-chaos run ./false-extension.yaml --on single --lock ./retaking.mjs
 
 name: false-extension
 sentence: An extension succeeds although the lock was lost.
 story: |-
   c1's extension of orders succeeded, though c2 had held it since it was granted.
-  c1 and c2 were both inside orders for 28 ms: the earlier lease had ended.
-  c1 got orders on redis-1 at 0.00 s. Its lease ran to 1.00 s.
-  c1 stood still from 0.01 s to 1.05 s, and its lease ended meanwhile.
-  So c2 rightly got the lock at 1.01 s.
+  c1 and c2 were both inside orders for 33 ms: the earlier lease had ended.
+  c1 got orders on redis-1 at 0.00 s, and had extended its lease to 1.26 s.
+  c1 stood still from 0.26 s to 1.30 s, and its lease ended meanwhile.
+  So c2 rightly got the lock at 1.27 s.
   The test data is wrong now: 1 update was lost.
 stories:
   single:
@@ -24,7 +24,7 @@ stories:
       waiting: [ c2 ]
     steps:
       - name: stop
-        when: { on: event, type: enter, by: c1 }
+        when: { on: event, type: ok, f: extend, by: c1 }
         limit: 10000
         inject: { kind: stop-contender, contender: c1 }
       - name: others-ask

@@ -6,15 +6,18 @@ import { RunningCommand } from '../../src/cli/command.fixture.ts';
 import { CAUSES, causeOf } from '../../src/hunt/cause.ts';
 
 const FOLDER = new URL('.', import.meta.url).pathname;
+/** A find promises nine runs of ten, and not each. */
+const TRIALS = 3;
 
 it.concurrent.each(CAUSES.map(({ name }) => name))('%s', async (cause) => {
   const [, written = ''] = /^# npx redlock-chaos (.+)$/m.exec(readFileSync(join(FOLDER, `${cause}.yaml`), 'utf8')) ?? [];
   const words = written.split(' ').map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
-  // A find promises nine runs of ten, and not each.
-  using command = new RunningCommand([...words, '--infra', 'local', '--trials', '3', '--jobs', '1', '--until-violation']);
-  const { stdout } = await command.finished;
-  expect(
-    command.results.map((result) => causeOf(result, 'any')?.name),
-    stdout,
-  ).toContain(cause);
+  const causes: (string | undefined)[] = [];
+  while (causes.length < TRIALS && !causes.includes(cause)) {
+    using command = new RunningCommand([...words, '--infra', 'local', '--retries', '0']);
+    const { stderr } = await command.finished;
+    expect(command.results, stderr).toHaveLength(1);
+    causes.push(...command.results.map((result) => causeOf(result, 'any')?.name));
+  }
+  expect(causes).toContain(cause);
 });
