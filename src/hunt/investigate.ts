@@ -131,7 +131,8 @@ class Trials {
   async control(story: Story): Promise<'fails' | Pick<Find, 'survivor'>> {
     const { runner, scope, signal } = this.#options;
     const { lock, topology } = runner.subject;
-    const reference = SOUND_LOCKS.find(({ name }) => name === referenceOf(story, topology, lock).lock);
+    const referenceName = referenceOf(story, topology, lock).lock;
+    const reference = SOUND_LOCKS.find(({ name }) => name === referenceName);
     if (scope === 'any' || !reference || reference === lock || !runner.canRun(story, reference)) return {};
     const result = await this.#run(story, signal, reference);
     if (result && causeOf(result, scope) === this.#failure.cause) return 'fails';

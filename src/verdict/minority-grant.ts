@@ -1,4 +1,5 @@
 /** Explains a holder that had its key on a minority of the voting servers. */
+import { linksOf } from '../checkers/overlap-class.ts';
 import { duration, list } from '../model/phrases.ts';
 import { millis } from '../model/time.ts';
 import type { Facts, Holder } from './facts.ts';
@@ -12,7 +13,7 @@ export const hadExpiredVotes = (holder: Holder, facts: Facts): boolean => {
   const wasSilent = (node: string): boolean =>
     facts.faults.some(
       ({ targets, injectAt, healAt }) =>
-        [node, `${contender}>${node}`, `contenders>${node}`].some((target) => targets.includes(target)) &&
+        [node, ...linksOf(contender, [node])].some((target) => targets.includes(target)) &&
         healAt <= okAt &&
         okAt - Math.max(askedAt, injectAt) > firstLeaseEnd - start &&
         healAt > askedAt,

@@ -32,7 +32,7 @@ export const withHuntOptions = (command: Command): Command =>
 
 export type TimedFlags = RunFlags & { readonly for?: Millis };
 
-export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock'> {
+export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress'> {
   readonly runner: StoryRunner;
   readonly jobs: number;
   /** Aborts when time is over, or the user interrupts. */
@@ -59,7 +59,7 @@ export const onHuntBed = async (
   using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
   using deadline = withDeadline(Math.max(0, time - millis(clock.now())), interrupt.signal);
   const jobs = flags.jobs ?? Math.min(jobsIn(deployment.mode), JOBS_EACH_PROCESSOR * availableParallelism());
-  const exitCode = await work({ flags, clock, progress, runner, jobs, signal: deadline.signal }, cell);
+  const exitCode = await work({ flags, progress, runner, jobs, signal: deadline.signal }, cell);
   const { reason } = interrupt.signal;
   process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;
 };
