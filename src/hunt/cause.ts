@@ -43,7 +43,7 @@ export const CAUSES: readonly Cause[] = [
   },
 ];
 
-/** `own`: only failures that our lock of the same kind avoids. `any`: also those that it shares. */
+/** `own`: only failures that the built-in lock of the same kind avoids. `any`: all failures. */
 export type Scope = 'own' | 'any';
 
 const failuresIn = ({ verdict, mistakes = [], checks }: RunResult, scope: Scope): readonly string[] => {

@@ -25,14 +25,15 @@ export interface HuntOptions extends InvestigationOptions {
   readonly onTally: (tally: Tally) => void;
 }
 
-/** If so many runs prove nothing, and none does, more time will not help. */
+/** A hunt gives up after this many runs without a single verdict. */
 const HOPELESS = 20;
 
 /** After so many shrunk stories of one cause, the best will do. */
 const STORIES = 3;
 
-const rateOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
-const bestOf = (finds: readonly Find[]): Find => finds.reduce((best, find) => (rateOf(find) > rateOf(best) ? find : best));
+/** A shrunk find ranks first, then the higher rate. The extra run puts 3 of 4 above 1 of 1. */
+const rankOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
+const bestOf = (finds: readonly Find[]): Find => finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
 
 /** Yields a find as soon as its story fails reliably, and all others at the end: a violation is real even if it never happens again. */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {

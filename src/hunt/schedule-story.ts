@@ -50,7 +50,7 @@ const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as
 const expectationOf = ({ moment, faults, worksBriefly }: Schedule, { voters }: HuntGround): Expectation => {
   if (voters.length === 0)
     return mayViolate([...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'], 'a holder that is held up may outlast its lease');
-  // A late grant of a custom lock looks like an overrun. It can be told apart where nothing else could make the victim late.
+  // A late grant of a custom lock looks like an overrun. So an overrun counts if nothing else can make the victim late.
   const mayBeLate = ({ hazard, duration }: DrawnFault): boolean => hazard === STOP || hazard.target === 'servers' || duration === 'lease';
   return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
     ? holds('a grant that comes after its lease is refused')

@@ -3,7 +3,7 @@ import type { Nanos } from '../model/time.ts';
 
 /**
  * `left`: an `exit` that may come after the worker has left already. `extend`: the lease was prolonged. `undo`: the last `enter` never happened.
- * `interrupt`: lines of this worker cannot be used, so that nobody knows when it left. `abandon`: the same for one hold.
+ * `interrupt`: the worker's lines are unusable, so its open holds have no known end. `abandon`: one hold has no known end.
  * `releasing`: an `exit` that a second one may confirm. `vague-enter`, `vague-exit`: the line may be about something else.
  */
 export const EVENT_TYPES = [

@@ -212,7 +212,7 @@ export class LogEvents implements LogStream {
     const mayBeEvent =
       record[roles.change] === undefined ? isAboutLock : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
     if (!mayBeEvent) return;
-    // An explicit line is never a mere repetition of a vague one, whoever wrote it.
+    // If the events that were read are vague, an unread explicit line counts as missed even for a known worker.
     const who = broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
     if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
   }

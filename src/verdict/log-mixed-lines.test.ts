@@ -40,7 +40,7 @@ describe('lines about other things', () => {
     expect(await answerOn([[...noise, ...overlap]])).toMatch(/^1: w0 and w1 were both in the critical section of orders/);
   });
 
-  it('are told from lines that name the lock without calling it one', async () => {
+  it('do not include a vague line with the name of a known lock', async () => {
     expect(await answerOn([turns(2), [text(2, 'w2 acquired orders'), text(4, 'w2 released orders')]])).toMatch(/^1: w0 and w2/);
   });
 });

@@ -18,7 +18,7 @@ it('says that a lease had not run out', async () => {
   expect(await answerOn([hold('w1', 0, 5), hold('w2', 2, 3)], { ttl: nanos(30_000) })).toMatch(/lease of w1 ran until 10:15:30\.000/);
 });
 
-it('classifies all overlaps, and not only those that it quotes', async () => {
+it('classifies all overlaps, also beyond the quoted ones', async () => {
   const lines = Array.from({ length: 150 }, (_, turn) => [
     ...hold('w1', 9 * turn, 9 * turn + 5),
     ...hold('w2', 9 * turn + 2, 9 * turn + 3),
