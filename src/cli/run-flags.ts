@@ -58,7 +58,7 @@ export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies Run
 
 /** `--server` names external servers, or commands that start some here. @throws UsageError if others are to be started */
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
-  if (server.some(isServerCommand)) return infra === 'auto' ? 'local' : infra;
+  if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
   if (infra === 'auto' || infra === 'external') return 'external';
   throw new UsageError(`--server names servers that run already, and --infra ${infra} starts others`, { hint: 'Leave out one of them.' });
 };

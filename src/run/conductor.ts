@@ -106,7 +106,7 @@ export class Conductor implements Disposable {
     using observer = new Observer({
       cluster,
       keys: this.#keys,
-      watchesQueue: this.#options.deployment.externalServers.length === 0 && killsWaiters(plan),
+      watchesQueue: this.#options.deployment.usersServers?.kind !== 'external' && killsWaiters(plan),
       writer,
       clock,
       wrote,

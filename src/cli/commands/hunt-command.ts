@@ -18,7 +18,7 @@ import { combineExitCodes } from '../../verdict/exit-code.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourceOf } from '../custom-lock/load-lock.ts';
-import { externalServersIn } from '../external-servers/external-servers.ts';
+import { usersServersIn } from '../external-servers/external-servers.ts';
 import { exitCodeOf, handBack } from '../hunt/hand-back.ts';
 import { type HuntBed, onHuntBed, type TimedFlags, withHuntOptions } from '../hunt/hunt-bed.ts';
 import { progressInWords, summaryAsData, summaryInWords, type WrittenFind } from '../hunt/hunt-report.ts';
@@ -63,7 +63,7 @@ const selectFirst = async (command: readonly string[], context: CommandContext):
   const { scenario } = planStory(storyOf(drawSchedule(ground, seed, 0), ground), { lock, topology: ground.topology }, seed);
   const overrides = { lockOptions: lockOption };
   const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
-  return { cells, skipped: [], infra, externalServers: externalServersIn(flags), all: false, omitsUnfit: false, composeFile };
+  return { cells, skipped: [], infra, usersServers: usersServersIn(flags), all: false, omitsUnfit: false, composeFile };
 };
 
 const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<number> => {

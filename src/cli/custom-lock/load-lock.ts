@@ -1,4 +1,5 @@
 /** Loads a custom lock: a program behind `--`, or a module as `--lock ./lock.mjs`. A preflight finds out its traits. */
+
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readComposeFile } from '../../infra/compose/file.ts';
@@ -15,11 +16,10 @@ import { describeModule } from '../../preflight/describe-module.ts';
 import { preflightUnseen } from '../../preflight/learn-ending.ts';
 import { preflightOnUsedServers } from '../../preflight/on-used-servers.ts';
 import { clientsOf } from '../../servers/kinds.ts';
-import type { ExternalServer } from '../../servers/redis/external/external-server.ts';
-import { chooseMode } from '../../testbed/choose-mode.ts';
-import { chooseModeBesideExternalServers } from '../../testbed/deployment.ts';
+import { modeFor } from '../../testbed/deployment.ts';
 import { environmentOfPrograms } from '../../testbed/environment.ts';
-import { checkAnswers, externalServersIn, serverCommandsIn } from '../external-servers/external-servers.ts';
+import { externalServersOf, type UsersServers } from '../../testbed/users-servers.ts';
+import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { isModule } from '../options.ts';
 import type { RunFlags } from '../run-flags.ts';
 
@@ -65,16 +65,15 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   const { say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
-  const named = externalServersIn(flags);
+  const named = usersServersIn(flags);
   if (flags.server) return loadUnseenLock(source, flags, named, context);
-  const externalServers = named.length;
+  const externalServers = externalServersOf(named).length;
   const possible = externalServers > 0 ? [externalTopology(externalServers)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possible, flags.on);
   doing(`preflight without faults on ${ARRANGEMENTS[on].words}`);
   // The preflight never uses external servers: the lock might change other keys on them.
-  const mode =
-    infra === 'external' ? await chooseModeBesideExternalServers(say, publishAddress) : await chooseMode(infra, say, publishAddress);
-  const deployment = { mode, externalServers: [], publishAddress };
+  const mode = await modeFor(infra, say, publishAddress);
+  const deployment = { mode, publishAddress };
   const compose = readComposeFile(flags.composeFile ?? composePath());
   return customLockDefinition(
     await preflightOnUsedServers(source, on, {
@@ -94,15 +93,13 @@ const needsEnding = (story: Story): boolean => isLongWork(story) || faultsOf(sto
 
 const loadUnseenLock = async (
   source: Source,
-  { composeFile, env: environment = {}, publishAddress, ttl, server = [], infra }: RunFlags,
-  externalServers: readonly ExternalServer[],
+  { composeFile, env: environment = {}, publishAddress, ttl, infra }: RunFlags,
+  usersServers: UsersServers | undefined,
   { scenarios, say, doing, signal }: LoadContext,
 ): Promise<LockDefinition> => {
-  await checkAnswers(externalServers, signal);
+  await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight: when does its lock end without its holder?');
-  const serverCommands = serverCommandsIn({ server, infra });
-  const mode = serverCommands.length > 0 ? await chooseMode('local', say) : await chooseModeBesideExternalServers(say, publishAddress);
-  const deployment = { mode, externalServers, serverCommands, publishAddress };
+  const deployment = { mode: await modeFor(infra, say, publishAddress), usersServers, publishAddress };
   const compose = readComposeFile(composeFile ?? composePath());
   const options = {
     compose,

@@ -1,4 +1,5 @@
 /** `--infra external --nodes …`: servers that the user already has. Nothing is written to them before they were looked at and the user agrees. */
+
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { UsageError } from '../../model/errors.ts';
@@ -6,12 +7,13 @@ import { list, plural } from '../../model/phrases.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
 import { readRunningServers } from '../../servers/other/running-server.ts';
 import { OtherServer } from '../../servers/other/server.ts';
-import { isServerCommand, readServerCommands, type ServerCommand } from '../../servers/other/server-command.ts';
+import { isServerCommand, readServerCommands } from '../../servers/other/server-command.ts';
 import { type ExternalServer, readExternalServers } from '../../servers/redis/external/external-server.ts';
 import { type InspectedServer, inspectServers } from '../../servers/redis/external/inspect.ts';
 import { tryCommands } from '../../servers/redis/external/run-keys.ts';
 import { newProject } from '../../testbed/choose-mode.ts';
 import { checkVariables } from '../../testbed/linked-variables.ts';
+import { serverNamesOf, type UsersServers } from '../../testbed/users-servers.ts';
 import { names } from '../options.ts';
 import type { RunFlags } from '../run-flags.ts';
 
@@ -20,37 +22,34 @@ const VARIABLE = 'REDLOCK_CHAOS_NODES';
 
 type ServerFlags = Pick<RunFlags, 'infra' | 'nodes' | 'server' | 'yes' | 'env' | 'lock'>;
 
-/** The servers that the user named. Empty without `--infra external` and `--server`. @throws UsageError if they cannot be used, or an option is missing */
-export const externalServersIn = ({ infra, nodes, server, yes, env = {}, lock = [] }: ServerFlags): readonly ExternalServer[] => {
+/** The servers that the user named, if any. @throws UsageError if they cannot be used, or an option is missing */
+export const usersServersIn = ({ infra, nodes, server, yes, env = {}, lock = [] }: ServerFlags): UsersServers | undefined => {
   if (server) {
     if (nodes)
       throw new UsageError('--nodes and --server both name the servers', { hint: 'Use --nodes for Redis, and --server for others.' });
-    const commands = serverCommandsIn({ server, infra });
-    const servers = commands.length > 0 ? [] : readRunningServers(server, yes === true);
+    const usersServers = readServerOption(server, infra, yes === true);
     // A module gets the addresses as arguments.
-    if (lock.length === 0)
-      checkVariables(env, commands.length > 0 ? commands.map(({ name }) => name) : servers.flatMap(({ other }) => other?.name ?? []));
-    return servers;
+    if (lock.length === 0) checkVariables(env, serverNamesOf(usersServers));
+    return usersServers;
   }
   if (infra !== 'external') {
-    if (nodes === undefined) return [];
+    if (nodes === undefined) return undefined;
     throw new UsageError(`--nodes names servers of your own, and --infra ${infra} starts others`, { hint: 'Say --infra external.' });
   }
   const addresses = nodes ?? names(process.env[VARIABLE] ?? '');
   if (addresses.length === 0)
     throw new UsageError('--infra external: no server is named', { hint: `Say --nodes redis://host:port, or set ${VARIABLE}.` });
   process.title = 'redlock-chaos'; // in the place of the command line, with its passwords
-  return readExternalServers(addresses);
+  return { kind: 'external', servers: readExternalServers(addresses) };
 };
 
-/** The commands in `--server`, which start servers here. @throws UsageError */
-export const serverCommandsIn = ({ server = [], infra }: Pick<RunFlags, 'server' | 'infra'>): readonly ServerCommand[] => {
-  if (!server.some(isServerCommand)) return [];
+const readServerOption = (server: readonly string[], infra: RunFlags['infra'], yes: boolean): UsersServers => {
+  if (!server.some(isServerCommand)) return { kind: 'external', servers: readRunningServers(server, yes) };
   if (infra === 'docker')
     throw new UsageError('--server: a command starts its server on this machine, and --infra docker in containers', {
       hint: 'Leave out --infra.',
     });
-  return readServerCommands(server);
+  return { kind: 'commands', servers: readServerCommands(server) };
 };
 
 const ANSWER_LIMIT: Millis = 5_000;

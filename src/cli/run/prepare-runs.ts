@@ -6,9 +6,8 @@ import { messageOf, RedlockChaosError } from '../../model/errors.ts';
 import { checkNodes } from '../../planning/cluster-wish.ts';
 import { comparedLeaseInWords, fixedLeaseInWords, longLeaseInWords } from '../../planning/lease-time.ts';
 import { checkMode } from '../../servers/check-mode.ts';
-import { chooseMode } from '../../testbed/choose-mode.ts';
-import { chooseModeBesideExternalServers, type Deployment } from '../../testbed/deployment.ts';
-import { agreeOnServers, serverCommandsIn } from '../external-servers/external-servers.ts';
+import { type Deployment, modeFor } from '../../testbed/deployment.ts';
+import { agreeOnServers } from '../external-servers/external-servers.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import type { CommandContext } from './run-context.ts';
 
@@ -23,7 +22,7 @@ export const prepareRuns = async (selection: Selection, context: CommandContext)
   const compose = readComposeFile(selection.composeFile ?? composePath());
   // External servers are not in the compose file, so that names in scenarios cannot be checked against it.
   const cellsWithNodes =
-    selection.externalServers.length > 0
+    selection.usersServers?.kind === 'external'
       ? selection.cells
       : await supportedCells(selection, selection.cells, ({ plan }) => checkNodes(plan, compose), context);
   const deployment = await deploymentOf(selection, context);
@@ -59,12 +58,14 @@ const supportedCells = async (
 };
 
 const deploymentOf = async (
-  { infra, externalServers }: Selection,
-  { flags: { yes, publishAddress, server }, say, signal }: CommandContext,
+  { infra, usersServers }: Selection,
+  { flags: { yes, publishAddress }, say, signal }: CommandContext,
 ): Promise<Deployment> => ({
-  externalServers: await agreeOnServers(externalServers, { yes: yes === true, say, signal }),
-  serverCommands: serverCommandsIn({ infra, ...(server && { server }) }),
-  mode: infra === 'external' ? await chooseModeBesideExternalServers(say, publishAddress) : await chooseMode(infra, say, publishAddress),
+  usersServers:
+    usersServers?.kind === 'external'
+      ? { ...usersServers, servers: await agreeOnServers(usersServers.servers, { yes: yes === true, say, signal }) }
+      : usersServers,
+  mode: await modeFor(infra, say, publishAddress),
   publishAddress,
 });
 

@@ -9,7 +9,7 @@ import { findByName } from '../../planning/find-by-name.ts';
 import { type Overrides, planRun } from '../../planning/plan-run.ts';
 import type { SkippedRun } from '../../report/report.ts';
 import { acceptingLosses } from '../../verdict/baseline.ts';
-import { externalServersIn } from '../external-servers/external-servers.ts';
+import { usersServersIn } from '../external-servers/external-servers.ts';
 import { type RunFlags, trialsOf } from '../run-flags.ts';
 import { chooseScenarios } from './choose-scenarios.ts';
 import { type Cell, overridesOf, type Selection, seedOf, withExpectation } from './selection.ts';
@@ -27,7 +27,7 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
     throw new UsageError('nothing to run', { hint: 'Name a scenario (--scenario failover, or all) or a run (--replay FOLDER).' });
   const { infra, composeFile } = flags;
   const { scenarios: chosen, all } = await chooseScenarios(flags, scenarios);
-  const externalServers = externalServersIn(flags);
+  const usersServers = usersServersIn(flags);
   for (const name of Object.keys(flags.accept ?? {})) findByName('scenario', name, [...scenarios, ...chosen]);
   const customLock = await preflight?.(chosen);
   if (flags.work !== undefined && customLock?.customLock?.traits.work !== undefined)
@@ -40,8 +40,8 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   if (!customLock) for (const name of flags.lock ?? concerned.flatMap(lockNamesIn)) findByName('lock', name, LOCKS);
   const isMatrix = all || chosen.length > 1 || (flags.lock ?? []).length > 1;
   // Without `--lock`, those of a scenario's locks that do not fit the user's own servers are skipped.
-  const skipsUnfit = isMatrix || (externalServers.length > 0 && !flags.lock);
-  const overrides = overridesOf(flags, externalServers);
+  const skipsUnfit = isMatrix || (usersServers?.kind === 'external' && !flags.lock);
+  const overrides = overridesOf(flags, usersServers);
   const { work: _, ...withoutWork } = overrides;
   const cells: Cell[] = [];
   const skipped: SkippedRun[] = [];
@@ -58,7 +58,7 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   if (refusal && !all && (cells.length === 0 || !skipsUnfit)) throw refusal;
   if (cells.length === 0)
     throw new UsageError('nothing to run: every scenario was skipped', { hint: skipped[0]?.reason ?? 'Name a scenario.' });
-  return { cells, skipped, infra, externalServers, all, omitsUnfit: isMatrix, composeFile };
+  return { cells, skipped, infra, usersServers, all, omitsUnfit: isMatrix, composeFile };
 };
 
 export const seedIn = ({ seed = newSeed() }: RunFlags): string => {

@@ -76,11 +76,11 @@ describe('--server', () => {
     madeOnServer({ kind: 'program', command: ['./mine'] });
     expect(() => selectReplay('other', DEFAULTS)).toThrow(/^other is a run on a server of yours, whose address is not stored/);
     expect(() => selectReplay('other', SERVER)).toThrow(/not told where its server is/);
-    expect(selectReplay('other', { ...SERVER, env: { URL: '{server}' } }).externalServers).toHaveLength(1);
+    expect(selectReplay('other', { ...SERVER, env: { URL: '{server}' } }).usersServers?.servers).toHaveLength(1);
   });
 
   it('a module gets the address without a variable', () => {
     madeOnServer({ kind: 'module', file: '/lock.mjs' });
-    expect(selectReplay('other', SERVER).externalServers).toHaveLength(1);
+    expect(selectReplay('other', SERVER).usersServers?.servers).toHaveLength(1);
   });
 });

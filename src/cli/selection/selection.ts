@@ -3,7 +3,7 @@ import type { Expectation } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Overrides, RunPlan } from '../../planning/plan-run.ts';
 import type { SkippedRun } from '../../report/report.ts';
-import type { ExternalServer } from '../../servers/redis/external/external-server.ts';
+import type { UsersServers } from '../../testbed/users-servers.ts';
 import type { Infra, RunFlags } from '../run-flags.ts';
 
 /** A scenario on a lock: one run to be made, as many times as there are trials. */
@@ -29,7 +29,7 @@ export interface Selection {
   readonly cells: readonly Cell[];
   readonly skipped: readonly SkippedRun[];
   readonly infra: Infra;
-  readonly externalServers: readonly ExternalServer[];
+  readonly usersServers: UsersServers | undefined;
   /** All scenarios were asked for, or a custom lock is run and none was named. What cannot be run is listed, and does not stop the others. */
   readonly all: boolean;
   /** If a run finds that its scenario does not fit the lock, it is listed as skipped, and the others go on. */
@@ -40,14 +40,14 @@ export interface Selection {
 
 export const overridesOf = (
   { contenders, ttl, work, expect, threshold, lockOption }: RunFlags,
-  externalServers: readonly ExternalServer[],
+  usersServers: UsersServers | undefined,
 ): Overrides => ({
   ...(contenders !== undefined && { contenders }),
   ...(ttl !== undefined && { ttl }),
   ...(work !== undefined && { work }),
   ...(expect !== undefined && { expect: parseExpect(expect) }),
   ...(threshold && { thresholds: threshold }),
-  ...(externalServers.length > 0 && { externalServers: externalServers.length }),
+  ...(usersServers?.kind === 'external' && { externalServers: usersServers.servers.length }),
   lockOptions: lockOption,
 });
 

@@ -1,0 +1,19 @@
+/** The servers that the user brings, which take the places of our independent ones. */
+import type { ServerCommand } from '../servers/other/server-command.ts';
+import type { ExternalServer } from '../servers/redis/external/external-server.ts';
+
+export type UsersServers =
+  /** They run already: `--nodes`, or `--server host:port`. */
+  | { readonly kind: 'external'; readonly servers: readonly ExternalServer[] }
+  /** Each run starts them as local processes: `--server 'command'`. */
+  | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[] };
+
+/** Empty unless the servers run already. */
+export const externalServersOf = (usersServers: UsersServers | undefined): readonly ExternalServer[] =>
+  usersServers?.kind === 'external' ? usersServers.servers : [];
+
+/** The names of the servers with the role `other`, as `--env` and scenarios use them. */
+export const serverNamesOf = (usersServers: UsersServers | undefined): readonly string[] =>
+  usersServers?.kind === 'external'
+    ? usersServers.servers.flatMap(({ other }) => other?.name ?? [])
+    : (usersServers?.servers.map(({ name }) => name) ?? []);
