@@ -119,17 +119,46 @@ consul_from_release() {
     unzip -q consul.zip consul
 }
 
-# Few need it, so nothing fails without it.
-install_consul() {
-  if has consul; then return; fi
-  say 'Fetching consul'
-  local folder
+# fetch_optional PROGRAM COMMAND...: the command puts the program into $programs. Only tests need it, so nothing fails without it.
+fetch_optional() {
+  local program=$1 folder
+  shift
+  if has "$program"; then return; fi
+  say "Fetching $program"
+  mkdir -p "$programs"
   folder=$(mktemp -d)
-  if (cd "$folder" && { consul_from_debian || consul_from_release; }) >/dev/null 2>&1; then
-    mkdir -p "$programs"
-    mv "$folder/consul" "$programs/consul"
-  else
-    say 'Consul cannot be fetched: tests of locks on it are skipped. To run them, put it on the PATH.'
-  fi
+  (cd "$folder" && "$@") >/dev/null 2>&1 </dev/null ||
+    say "$program cannot be fetched: its tests are skipped. To run them, put it on the PATH."
   rm -rf "$folder"
+}
+
+fetch_consul() { { consul_from_debian || consul_from_release; } && mv consul "$programs"; }
+
+# This package has the server alone, without a service or a database.
+fetch_mariadb() { apt_install mariadb-server-core && ln -sf /usr/sbin/mariadbd "$programs"; }
+
+# Unpacked, since the package would bring a service and its user.
+fetch_nats() {
+  { apt-get download nats-server || { apt-get update && apt-get download nats-server; }; } &&
+    dpkg-deb --extract nats-server_*.deb . && mv usr/sbin/nats-server "$programs"
+}
+
+# fetch_from_conda_forge PACKAGE PROGRAM
+fetch_from_conda_forge() {
+  local prefix=${programs%/bin}/conda/$2
+  rm -rf "$prefix"
+  micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge "$1" && ln -sf "$prefix/bin/$2" "$programs"
+}
+
+install_optional_from_debian() {
+  fetch_optional consul fetch_consul
+  fetch_optional mariadbd fetch_mariadb
+  fetch_optional nats-server fetch_nats
+}
+
+# These need micromamba: https://mamba.readthedocs.io
+install_optional_from_conda_forge() {
+  fetch_optional mongod fetch_from_conda_forge mongodb=8 mongod
+  fetch_optional kube-apiserver fetch_from_conda_forge kubernetes-server=1.34 kube-apiserver
+  fetch_optional docker-compose fetch_from_conda_forge docker-compose docker-compose
 }
