@@ -21,6 +21,9 @@ const LEVELS = {
   'src/cli': [['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline'], ['run', 'watch'], ['hunt'], ['commands']],
 };
 
+/** Each kind of server describes itself in plain data, which every level may read. */
+const LAYOUTS = '^src/servers/(layouts|[^/]+/layout)\\.ts$';
+
 const levelRules = Object.entries(LEVELS).flatMap(([parent, levels]) => {
   const folder = (names) => `^${parent}/(${names.join('|')})/`;
   return levels.flatMap((level, index) =>
@@ -28,7 +31,7 @@ const levelRules = Object.entries(LEVELS).flatMap(([parent, levels]) => {
       const forbidden = levels.slice(index).flat().filter((other) => other !== name);
       if (forbidden.length === 0) return [];
       const rule = `${parent}/${name}-imports-only-lower-folders`;
-      return [{ name: rule, severity: 'error', from: { path: folder([name]) }, to: { path: folder(forbidden) } }];
+      return [{ name: rule, severity: 'error', from: { path: folder([name]) }, to: { path: folder(forbidden), pathNot: LAYOUTS } }];
     }),
   );
 });
@@ -43,6 +46,7 @@ const home = (library, path) => ({
 module.exports = {
   forbidden: [
     ...levelRules,
+    { name: 'layouts-are-plain-data', severity: 'error', from: { path: LAYOUTS }, to: { pathNot: [LAYOUTS, '^src/model/layout\\.ts$'] } },
     { name: 'src-imports-no-index-chaos-or-bin', severity: 'error', from: { path: '^src/', pathNot: '\\.test\\.ts$' }, to: { path: '^(src/index\\.ts|chaos/|bin/)' } },
     { name: 'chaos-imports-only-the-public-api', severity: 'error', from: { path: '^chaos/' }, to: { pathNot: '^(src/index\\.ts$|chaos/)' } },
     home('dockerode', '^src/infra/docker/'),

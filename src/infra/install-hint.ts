@@ -1,5 +1,6 @@
 /** How to install a missing program on this machine. */
 import { existsSync } from 'node:fs';
+import { LAYOUTS } from '../servers/layouts.ts';
 
 /** The command that fetches what no package has, and names the packages of the rest. */
 export const SETUP = 'npx redlock-chaos setup';
@@ -29,10 +30,12 @@ const PACKAGES: Readonly<Record<string, Readonly<Partial<Record<Install, string>
   'zookeeper.jar': { 'apt-get install': 'libzookeeper-java' },
 };
 
+const DOWNLOADS = LAYOUTS.flatMap(({ downloads = {} }) => Object.entries(downloads));
+
 /** No system has a package of these. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
   'toxiproxy-server': SETUP,
-  consul: 'download it from https://releases.hashicorp.com/consul, and put it on the PATH',
+  ...Object.fromEntries(DOWNLOADS.map(([name, url]) => [name, `download it from ${url}, and put it on the PATH`])),
 };
 
 /**

@@ -15,5 +15,5 @@ const versionOfJar = (jar: string): string => {
 export const versionOf = async (program: string): Promise<string> => {
   if (program.endsWith('.jar')) return versionOfJar(program);
   const { stdout } = await promisify(execFile)(program, ['--version']);
-  return /(?:v=|version:? |\(PostgreSQL\) |PgBouncer |Consul v)([\w.-]+)/i.exec(stdout.split('\n')[0] ?? '')?.[1] ?? 'unknown';
+  return /(?:v=|version:? |\(PostgreSQL\) |PgBouncer |^\w+ v(?=\d))([\w.-]+)/i.exec(stdout.split('\n')[0] ?? '')?.[1] ?? 'unknown';
 };

@@ -9,7 +9,7 @@ import { processOf } from '../model/life.ts';
 import { list } from '../model/phrases.ts';
 import type { Workload } from '../model/scenario.ts';
 import { type Millis, millis } from '../model/time.ts';
-import type { TopologyKind } from '../model/topology.ts';
+import { can, type TopologyKind } from '../model/topology.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import {
@@ -33,8 +33,7 @@ const HOLD_LIMIT: Millis = 120_000;
 /** A program that does not wait for a line ends its hold within this time. */
 const UNGATED_HOLD: Millis = 200;
 
-/** On these servers locks have queues, and scenarios keep contenders waiting in them for this time. */
-const QUEUE_TOPOLOGIES: readonly TopologyKind[] = ['etcd', 'etcd-single', 'zookeeper', 'zookeeper-single'];
+/** Scenarios keep contenders waiting in a queue for this time. */
 const QUEUE_PATIENCE: Millis = 2_500;
 
 const WORKLOAD: Workload = { contenders: 1, ttl: PREFLIGHT_TTL, hold: [0, 0], think: [0, 0], retry: [20, 60] };
@@ -176,7 +175,7 @@ const inspectSecondHold = async (
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
   const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
-  const patience = QUEUE_TOPOLOGIES.includes(on) ? QUEUE_PATIENCE : 0;
+  const patience = can(on, 'queues') ? QUEUE_PATIENCE : 0;
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
   const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience };
   const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);

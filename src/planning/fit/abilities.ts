@@ -28,6 +28,10 @@ const MISSING: Readonly<Record<Ability, MissingAbility>> = {
     objection: (servers) => `cuts a server off from the others, and on ${servers} they reach each other past our links`,
     hint: KILL_OR_PAUSE,
   },
+  'sole-server': { objection: (servers) => `needs one server that decides alone, which ${servers} is not` },
+  consensus: { objection: (servers) => `needs servers that elect a leader, which ${servers} does not` },
+  'connection-locks': { objection: (servers) => `needs a lock that belongs to a connection, and ${servers} has none` },
+  queues: { objection: (servers) => `needs a queue of waiters, and ${servers} keeps none` },
 };
 
 export const supportedByServers: Rule = ({ story, topology }) => {
