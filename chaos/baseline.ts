@@ -1,5 +1,5 @@
 /** No fault at all: a lock must work under normal conditions first. */
-import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 const story: Story = {
   workload: { contenders: 4, ttl: 3_000, hold: [10, 40], think: [5, 20], retry: [5, 20] },
@@ -24,16 +24,12 @@ export default defineScenario({
   sources: ['https://github.com/redisson/redisson/issues/2172'],
   locks: ['single', 'sentinel', 'redlock'],
   stories: {
-    single: story,
+    ...wherever(['sole-server'], story),
     sentinel: story,
     cluster: story,
     independent: story,
     etcd: story,
-    'etcd-single': story,
-    'postgresql-single': story,
     'zookeeper-single': inLine,
-    'consul-single': story,
-    other: story,
   },
   broken: [
     { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes') },

@@ -1,5 +1,5 @@
 /** A node that granted the lock dies and restarts without it. It can then grant the lock again, and one vote may complete a second majority. */
-import { defineScenario, holds, type Scenario, type Servers, type Step, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Scenario, type Servers, type Step, type Story, violates, wherever } from '../src/index.ts';
 
 /** c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not answer. */
 const PATIENT = { nodeTimeout: '2000' } as const;
@@ -72,14 +72,14 @@ const afterAWhile = (lose?: 'last set' | 'last byte'): readonly Step[] => [
   b,
 ];
 
-/** `node` stores sessions on its disk, and starts slowly. */
-const sessionsKept = (node: string): Story => ({
+/** The only server stores locks on its disk, and starts slowly. */
+const keptOnDisk: Story = {
   ...story(
-    [a, { ...crash, detain: { ...detain, atMost: 9_000 }, inject: { kind: 'kill', nodes: node } }, back, b, tried],
+    [a, { ...crash, detain: { ...detain, atMost: 9_000 }, inject: { kind: 'kill', nodes: 'all' } }, back, b, tried],
     holds('it came back with the session and all that belongs to it'),
   ),
   workload: { ...workload, ttl: 20_000 },
-});
+};
 
 /** Servers of any other kind, of which nothing is known. */
 const othersRestart: Story = {
@@ -104,14 +104,13 @@ const othersLoseDisk: Story = {
   expect: violates('mutual-exclusion:split-brain', 'it came back without the lock', 'fencing'),
 };
 
-const diskLost = (node: string): Story =>
-  lostIn({
-    ...story(
-      [a, { ...crash, inject: { kind: 'kill', nodes: node, lose: 'everything' } }, back, b],
-      violates('mutual-exclusion:split-brain', 'it came back without the lock, and begins to count anew', 'fencing'),
-    ),
-    workload: { ...workload, roles: { ...workload.roles, c2: { connects: 'late' } } },
-  });
+const diskLost: Story = lostIn({
+  ...story(
+    [a, { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } }, back, b],
+    violates('mutual-exclusion:split-brain', 'it came back without the lock, and begins to count anew', 'fencing'),
+  ),
+  workload: { ...workload, roles: { ...workload.roles, c2: { connects: 'late' } } },
+});
 
 export default [
   defineScenario({
@@ -125,6 +124,7 @@ export default [
     locks: ['single', 'redlock'],
     stories: {
       independent: lostIn(story([...bareMajority, a, crash, back, b], violates('mutual-exclusion:split-brain', forgets))),
+      ...wherever(['sole-server'], keptOnDisk, { except: ['etcd-single'] }),
       single: {
         ...lostIn(
           story(
@@ -141,8 +141,6 @@ export default [
         ),
         expectOf: { session: violates('mutual-exclusion:split-brain', 'every session had ended with the server') },
       },
-      'zookeeper-single': sessionsKept('zookeeper-0'),
-      'consul-single': sessionsKept('consul-0'),
       other: othersRestart,
     },
     broken: oneVote,
@@ -156,9 +154,9 @@ export default [
     sources: [],
     locks: ['zookeeper'],
     stories: {
+      ...wherever(['sole-server', 'erasure'], diskLost, { except: ['single'] }),
       // The holder may learn of the loss just before B enters, or never.
-      'zookeeper-single': { ...diskLost('zookeeper-0'), options: { lost: 'stay' } },
-      'consul-single': diskLost('consul-0'),
+      'zookeeper-single': { ...diskLost, options: { lost: 'stay' } },
       other: othersLoseDisk,
     },
     broken: [{ lock: 'zookeeper-untold', expect: violates('mutual-exclusion:split-brain', 'no lock survives that', 'fencing') }],

@@ -1,5 +1,5 @@
 /** The holder is cut off from its servers: for less than its lease, which must be harmless, or for more, which it cannot notice. Or its connection is closed. */
-import { defineScenario, holds, type Step, type Story, unavailable, violates } from '../src/index.ts';
+import { defineScenario, holds, type Step, type Story, unavailable, violates, wherever } from '../src/index.ts';
 
 /** Holds are longer than the lease, so the lock must renew it. */
 const workload = (ttl: number, stays: number): Story['workload'] => ({
@@ -115,15 +115,7 @@ export default [
       'a lock that is given up whenever an answer is late would be of little use.',
     sources,
     locks: ['single'],
-    stories: {
-      single: briefly,
-      etcd: briefly,
-      'etcd-single': briefly,
-      'postgresql-single': briefly,
-      'zookeeper-single': briefly,
-      'consul-single': briefly,
-      other: briefly,
-    },
+    stories: { ...wherever(['sole-server'], briefly), etcd: briefly },
     broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes') }],
   }),
   defineScenario({
@@ -136,13 +128,9 @@ export default [
     sources,
     locks: ['single'],
     stories: {
-      single: connectionLost,
+      ...wherever(['sole-server'], connectionLost),
+      ...wherever(['sole-server', 'connection-locks'], lostConnection),
       etcd: connectionLost,
-      'etcd-single': connectionLost,
-      'postgresql-single': lostConnection,
-      'zookeeper-single': connectionLost,
-      'consul-single': connectionLost,
-      other: lostConnection,
     },
     broken: [
       { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes') },
@@ -166,12 +154,10 @@ export default [
     sources,
     locks: ['single'],
     stories: {
-      single: forLong,
+      ...wherever(['sole-server'], forLong),
       etcd: forLong,
-      'etcd-single': forLong,
       'postgresql-single': onPostgresql,
       'zookeeper-single': onZookeeper,
-      'consul-single': forLong,
       other: onOthers,
     },
     broken: [
@@ -190,15 +176,7 @@ export default [
       'On PostgreSQL the lock of a session has no such end: nobody gets in before the server gives up the connection, which takes two hours by default.',
     sources: ['https://www.postgresql.org/docs/current/runtime-config-connection.html#GUC-TCP-KEEPALIVES-IDLE'],
     locks: ['single', 'postgres-session'],
-    stories: {
-      single: powerLoss,
-      etcd: powerLoss,
-      'etcd-single': powerLoss,
-      'postgresql-single': lostPower,
-      'zookeeper-single': powerLoss,
-      'consul-single': powerLoss,
-      other: lostPower,
-    },
+    stories: { ...wherever(['sole-server'], powerLoss), ...wherever(['sole-server', 'connection-locks'], lostPower), etcd: powerLoss },
     broken: [{ lock: 'postgres-owner', expect: unavailable('the row names a dead owner until somebody clears it by hand') }],
   }),
 ];

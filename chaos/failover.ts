@@ -1,5 +1,5 @@
 /** The node with the lock dies. Under Sentinel a replica without the key may take over. With Redlock the other nodes still have their keys. */
-import { defineScenario, type FaultSpec, holds, type Story, violates } from '../src/index.ts';
+import { defineScenario, type FaultSpec, holds, type Story, violates, wherever } from '../src/index.ts';
 
 /** `stays`: how long the holder is detained if nobody else gets the lock. It is long enough for a new leader to refuse another contender. */
 const decidedTogether = (ttl: number, stays: number): Story => ({
@@ -78,7 +78,7 @@ export default defineScenario({
       coverage: { faultsMeetLiveLock: true },
       expect: holds('of the three nodes that are left, at least one remembers the lock'),
     },
-    etcd: decidedTogether(8_000, 6_000),
+    ...wherever(['consensus'], decidedTogether(8_000, 6_000)),
     zookeeper: { ...decidedTogether(8_000, 6_000), options: { wait: '100' } },
     consul: decidedTogether(20_000, 9_000),
     // The old primary stays down, since it would restart as a second primary.

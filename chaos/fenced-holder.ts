@@ -1,5 +1,5 @@
 /** The purpose of fencing tokens: a holder is stopped beyond its lease, as in pause-holder, and the resource rejects its late write. */
-import { defineScenario, type Story, violates } from '../src/index.ts';
+import { defineScenario, type Story, violates, wherever } from '../src/index.ts';
 import { stoppedHolder, stoppedOnPostgresql, stoppedOnZookeeper } from './pause-holder.ts';
 
 const fenced = (story: Story): Story => ({
@@ -18,12 +18,9 @@ export default defineScenario({
   sources: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing'],
   locks: ['single-fenced'],
   stories: {
-    single: story,
+    ...wherever(['sole-server'], story),
+    ...wherever(['sole-server', 'connection-locks'], fenced(stoppedOnPostgresql)),
     etcd: story,
-    'etcd-single': story,
-    'postgresql-single': fenced(stoppedOnPostgresql),
-    'consul-single': story,
-    other: fenced(stoppedOnPostgresql),
     // Otherwise it may learn of the loss as soon as it continues, and write nothing.
     'zookeeper-single': { ...fenced(stoppedOnZookeeper), options: { lost: 'stay' } },
   },

@@ -1,5 +1,5 @@
 /** A server is restarted while the lock is free. Clients may use outdated connections and cached scripts, and its counters may start anew. */
-import { defineScenario, holds, type Story, unavailable, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, unavailable, violates, wherever } from '../src/index.ts';
 
 const ALL = ['c1', 'c2', 'c3'] as const;
 
@@ -27,12 +27,11 @@ export default defineScenario({
   sources: ['https://github.com/leandromoreira/redlock-rb/issues/148'],
   locks: ['single', 'single-fenced', 'redlock'],
   stories: {
+    ...wherever(['sole-server'], story(6_000, 15_000)),
     single: { ...story(3_000), expectOf: counts },
     independent: story(3_000),
     'etcd-single': story(3_000),
     'postgresql-single': story(3_000),
-    'zookeeper-single': story(6_000, 15_000),
-    'consul-single': story(6_000, 15_000),
     other: story(3_000, 15_000),
   },
   broken: [

@@ -1,5 +1,5 @@
 /** A release arrives when another contender has the lock: the holder was late, or the request was delayed. A plain DEL deletes the other's lock. */
-import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Step, type Story, violates, wherever } from '../src/index.ts';
 
 const story: Story = {
   // One attempt, with a long timeout: a slow machine must not look like a node that does not answer.
@@ -117,14 +117,11 @@ export default [
     sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#correct-implementation-with-a-single-instance'],
     locks: ['single', 'redlock'],
     stories: {
-      single: delayed,
+      ...wherever(['sole-server'], delayed, { except: ['postgresql-single', 'other'] }),
       sentinel: delayed,
       cluster: delayed,
       independent: delayed,
       etcd: delayed,
-      'etcd-single': delayed,
-      'zookeeper-single': delayed,
-      'consul-single': delayed,
     },
     broken: [
       { lock: 'single-plain-del', expect: freed },

@@ -1,5 +1,5 @@
 /** A slow network with jitter. No answer is so late that a lease ends. */
-import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 /** The slower the servers, the longer the delay must be to be provable. */
 const story = (latency: number, jitter: number): Story => ({
@@ -21,21 +21,22 @@ const story = (latency: number, jitter: number): Story => ({
 });
 
 const ofRedis = story(60, 20);
+const ofSlowServers = story(120, 40);
 
 export default defineScenario({
   name: 'latency',
   sentence: 'Every answer is late, by a time that varies.',
   story:
-    'All links between contenders and servers are slow, 40 to 80 ms each way and on etcd up to 160, while four contenders take turns. ' +
+    'All links between contenders and servers are slow, 40 to 80 ms each way and on slower servers up to 160, while four contenders take turns. ' +
     'That costs time and must cost nothing else.',
   sources: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html'],
   locks: ['single', 'sentinel', 'redlock'],
   stories: {
+    ...wherever(['sole-server'], ofSlowServers, { except: ['postgresql-single', 'zookeeper-single', 'consul-single'] }),
     single: ofRedis,
     sentinel: ofRedis,
     independent: ofRedis,
-    etcd: story(120, 40),
-    'etcd-single': story(120, 40),
+    etcd: ofSlowServers,
     other: ofRedis,
   },
   broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes') }],

@@ -1,5 +1,5 @@
 /** The simplest question: does the lock last as long as the work? There is no fault. */
-import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 const story: Story = {
   workload: {
@@ -28,18 +28,7 @@ export default defineScenario({
     'session or a connection lasts. Else B gets in while A is still at work. A lock that cannot be told to renew its lease has to do so by itself.',
   sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#making-the-algorithm-more-reliable-extending-the-lock'],
   locks: ['single'],
-  stories: {
-    single: story,
-    sentinel: story,
-    cluster: story,
-    independent: story,
-    etcd: story,
-    'etcd-single': story,
-    'postgresql-single': story,
-    'zookeeper-single': story,
-    'consul-single': story,
-    other: story,
-  },
+  stories: { ...wherever(['sole-server'], story), sentinel: story, cluster: story, independent: story, etcd: story },
   broken: [
     { lock: 'single-unrenewed', expect: violates('mutual-exclusion:overrun', 'its lease ends while its holder works') },
     { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes', 'mutual-exclusion:overrun') },

@@ -1,5 +1,5 @@
 /** Nodes die during a hold. If they are a minority, the lock keeps working. If they are a majority, it is unavailable, which is safe. */
-import { defineScenario, holds, type Story, unavailable, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, unavailable, violates, wherever } from '../src/index.ts';
 
 const workload = { contenders: 3, ttl: 1_500, hold: [40, 80], think: [20, 60], retry: [20, 60] } as const;
 const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes') }] as const;
@@ -75,7 +75,7 @@ export default [
       'so nobody else gets a majority until it is released; then the three go on granting. On etcd, ZooKeeper and Consul one of three is killed.',
     sources,
     locks: ['redlock'],
-    stories: { independent: minority, etcd: oneInLineDies, zookeeper: oneInLineDies, consul: granterDies },
+    stories: { independent: minority, ...wherever(['consensus'], oneInLineDies), consul: granterDies },
     broken: [
       ...broken,
       { lock: 'redlock-all-votes', expect: unavailable('two nodes are dead, and it wants the votes of all') },
@@ -96,14 +96,11 @@ export default [
     sources,
     locks: ['single', 'redlock'],
     stories: {
+      ...wherever(['sole-server', 'protocol'], majority('all', 3_000), { except: ['zookeeper-single'] }),
+      ...wherever(['consensus'], majority('majority', 3_000)),
       single: majority('all'),
       independent: majority('majority'),
-      etcd: majority('majority', 3_000),
-      'etcd-single': majority('all', 3_000),
       'postgresql-single': majority('all'),
-      zookeeper: majority('majority', 3_000),
-      consul: majority('majority', 3_000),
-      'consul-single': majority('all', 3_000),
     },
     broken,
   }),

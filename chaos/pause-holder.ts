@@ -1,5 +1,5 @@
 /** The main argument against leases: a holder is stopped for longer than its lease, and then continues as if it had the lock. */
-import { defineScenario, holds, type Story, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 /** The steps are shared with fenced-holder. */
 export const stoppedHolder: Story = {
@@ -60,16 +60,13 @@ export default defineScenario({
   ],
   locks: ['single', 'sentinel', 'redlock'],
   stories: {
-    single: story,
+    ...wherever(['sole-server'], story),
+    ...wherever(['sole-server', 'connection-locks'], stoppedOnPostgresql),
     sentinel: story,
     cluster: story,
     independent: story,
     etcd: story,
-    'etcd-single': story,
-    'postgresql-single': stoppedOnPostgresql,
     'zookeeper-single': stoppedOnZookeeper,
-    'consul-single': story,
-    other: stoppedOnPostgresql,
   },
   broken: [
     { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes', 'mutual-exclusion:overrun') },

@@ -1,5 +1,5 @@
 /** Nodes are stopped, but their connections stay open. A lock must wait for each only until its timeout, and continue with the others. */
-import { defineScenario, holds, type Story, unavailable, violates } from '../src/index.ts';
+import { defineScenario, holds, type Story, unavailable, violates, wherever } from '../src/index.ts';
 
 const workload = { contenders: 3, ttl: 1_500, hold: [40, 80], think: [20, 60], retry: [20, 60] } as const;
 const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'everybody is told yes') }] as const;
@@ -44,7 +44,7 @@ const leaderStopsInLine: Story = {
   options: { wait: '100' },
 };
 
-/** Of a server of any other kind, the holder cannot renew its lease until it goes on. */
+/** The holder cannot renew its lease until the only server continues. */
 const onlyOneStops: Story = {
   workload: {
     ...workload,
@@ -92,10 +92,17 @@ export default [
     story:
       'Two of five nodes are stopped under a holder that extends; what is sent to them waits in their sockets. ' +
       'The other three answer, so the lock is granted, extended and released as before, a node timeout later each time. ' +
-      'On etcd, ZooKeeper and Consul it is the leader that stops, and with --server every server.',
+      'On etcd, ZooKeeper and Consul it is the leader that stops, and elsewhere every server.',
     sources,
     locks: ['redlock'],
-    stories: { independent: minority, etcd: leaderStops, zookeeper: leaderStopsInLine, consul: leaderStops, other: onlyOneStops },
+    stories: {
+      independent: minority,
+      ...wherever(['consensus'], leaderStops),
+      zookeeper: leaderStopsInLine,
+      ...wherever(['sole-server'], onlyOneStops, {
+        except: ['single', 'etcd-single', 'postgresql-single', 'zookeeper-single', 'consul-single'],
+      }),
+    },
     broken,
   }),
   defineScenario({

@@ -1,5 +1,5 @@
 /** A contender dies in the queue. The lock is blocked until its entry is gone, and then goes to the next. */
-import { defineScenario, holds, mayViolate, type Story, unavailable, violates } from '../src/index.ts';
+import { defineScenario, holds, mayViolate, type Story, unavailable, violates, wherever } from '../src/index.ts';
 
 /** `stays`: the length of the first hold, during which the lease is extended. */
 const story = (ttl: number, stays: number, waits: number): Story => ({
@@ -40,8 +40,7 @@ export default [
     stories: {
       single: story(4_000, 2_500, 20_000),
       etcd: story(4_000, 2_500, 12_000),
-      'etcd-single': story(4_000, 2_500, 12_000),
-      'zookeeper-single': story(4_000, 2_500, 12_000),
+      ...wherever(['sole-server', 'queues'], story(4_000, 2_500, 12_000)),
     },
     broken: [{ lock: 'etcd-long-lease', expect: unavailable('the place of the dead one lasts for an hour') }],
   }),
@@ -55,8 +54,7 @@ export default [
     locks: ['etcd-queue', 'etcd-service', 'zookeeper'],
     stories: {
       etcd: story(3_000, 8_000, 12_000),
-      'etcd-single': story(3_000, 8_000, 12_000),
-      'zookeeper-single': story(3_000, 8_000, 12_000),
+      ...wherever(['sole-server', 'queues'], story(3_000, 8_000, 12_000)),
     },
     expect: {
       'etcd-service': mayViolate(

@@ -5,6 +5,7 @@ import type { Scenario } from './model/scenario.ts';
 export type { Expectation, Violation } from './model/expectation.ts';
 export { holds, mayViolate, unavailable, violates } from './model/expectation.ts';
 export type { FaultSpec, Recovery, Role, Scenario, Servers, Step, Story, Trigger, Workload } from './model/scenario.ts';
+export { wherever } from './model/scenario.ts';
 
 /** A scenario, checked by the compiler. It is plain data: it can be printed, kept and run again. */
 export const defineScenario = (scenario: Scenario): Scenario => scenario;
@@ -14,7 +15,7 @@ export type { ConnectOwnLock, GrantDetails as ToldOfGrant, OwnLock, OwnLockConte
 /** A lock of your own, for `run --lock ./lock.mjs`: a function that connects it. What `acquire` returns goes to `release`. */
 export const defineLock = <Grant>(connect: ConnectOwnLock<Grant>): ConnectOwnLock<Grant> => connect;
 
-export type { NodeRole, TopologyKind } from './model/topology.ts';
+export type { Ability, NodeRole, TopologyKind } from './model/topology.ts';
 export type { RunResult } from './model/verdict.ts';
 export type { Report, Reported } from './report/report.ts';
 export { InconclusiveError, LockFailedError } from './test-suite/errors.ts';

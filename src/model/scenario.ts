@@ -2,7 +2,7 @@
 import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
 import type { Millis } from './time.ts';
-import type { TopologyKind } from './topology.ts';
+import { type Ability, can, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
 
 /** A duration drawn from the seed, both ends included. */
 export type Range = readonly [least: Millis, most: Millis];
@@ -215,6 +215,19 @@ export interface Scenario {
   /** Known-broken locks, and the violations that they must show. */
   readonly broken?: readonly BrokenLock[];
 }
+
+/**
+ * Tells a story once, for all servers with these abilities. That includes kinds of server that are added later. Spread the result into `stories`,
+ * where a later entry replaces an earlier one: `{ ...wherever(['consensus'], story), consul: slower }`.
+ */
+export const wherever = (
+  abilities: readonly Ability[],
+  story: Story,
+  { except = [] }: { readonly except?: readonly TopologyKind[] } = {},
+): Scenario['stories'] => {
+  const able = TOPOLOGY_KINDS.filter((topology) => abilities.every((ability) => can(topology, ability)) && !except.includes(topology));
+  return Object.fromEntries(able.map((topology) => [topology, story]));
+};
 
 /** Whether the story has no fault, but work that takes longer than the lease. It tests whether the lock is renewed. */
 export const isLongWork = (story: Story): boolean => faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
