@@ -44,6 +44,8 @@ export interface ServicePlan {
   readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
+  /** Its `configs`, for an image without a shell that could write them. Local mode puts them into the working folder. */
+  readonly files?: readonly { readonly path: string; readonly content: string }[];
   readonly user?: string;
   readonly workingDir?: string;
   readonly stopSignal?: string;

@@ -57,6 +57,8 @@ export interface ComposeFile {
   /** The content of the file. */
   readonly text: string;
   readonly services: Readonly<Record<string, ComposeService>>;
+  /** The content of an entry under `configs`. */
+  config(name: string): string;
   /** The content of a Toxiproxy configuration that the file holds inline. */
   proxies(config: string): readonly ComposeProxy[];
 }
@@ -97,12 +99,14 @@ export const readComposeFile = (path: string): ComposeFile => {
   for (const key of Object.keys(parsed.data)) {
     if (!KNOWN_TOP_LEVEL.has(key) && !key.startsWith('x-')) refuse(`${key}: not supported`);
   }
+  const contentOf = (config: string): string => parsed.data.configs[config]?.content ?? refuse(`configs.${config}: missing`);
   return {
     path,
     text,
     services: parsed.data.services,
+    config: contentOf,
     proxies: (config) => {
-      const content = parsed.data.configs[config]?.content ?? refuse(`configs.${config}: missing`);
+      const content = contentOf(config);
       try {
         return proxies.parse(JSON.parse(content));
       } catch (cause) {

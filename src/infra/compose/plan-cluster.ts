@@ -149,7 +149,10 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
       role,
       namespace: merged.get(namespace) ?? namespace,
       port,
-      service: servicePlan(name, service, command),
+      service: {
+        ...servicePlan(name, service, command),
+        files: service.configs.map(({ source, target }) => ({ path: target, content: file.config(source) })),
+      },
       processControls: roleDefinition(role).isRedirected === true || (wish.processControls === true && KEY_STORING_ROLES.includes(role)),
     };
   });

@@ -3,6 +3,8 @@ import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Container } from 'dockerode';
 import { extract, pack } from 'tar-stream';
+import { interpolate, userValue } from '../compose/interpolate.ts';
+import type { ServicePlan } from '../plan.ts';
 import { call, statusOf } from './call.ts';
 
 export interface ContainerFile {
@@ -52,5 +54,15 @@ export const writeContainerFiles = async (container: Container, files: readonly 
   const whole = await buffer(archive);
   await call(`writing ${files.map(({ path }) => path).join(', ')}`, (abortSignal) =>
     container.putArchive(whole, { path: '/', abortSignal }),
+  );
+};
+
+/** Must be called before the container starts. @throws InfrastructureError */
+export const copyServiceFiles = async (container: Container, { files = [] }: ServicePlan): Promise<void> => {
+  if (files.length === 0) return;
+  const readOnly = { mode: 0o444, uid: 0, gid: 0 };
+  await writeContainerFiles(
+    container,
+    files.map(({ path, content }) => ({ path, content: Buffer.from(interpolate(content, userValue)), ...readOnly })),
   );
 };

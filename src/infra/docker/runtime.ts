@@ -15,7 +15,7 @@ import { call, callUnlessGone } from './call.ts';
 import { memberOptions, namespaceOptions } from './container-options.ts';
 import { despiteRestart } from './engine.ts';
 import { psColumns } from './engine-kind.ts';
-import { containerHas, readContainerFile, writeContainerFiles } from './files.ts';
+import { containerHas, copyServiceFiles, readContainerFile, writeContainerFiles } from './files.ts';
 import { type ChosenImage, chooseImage, lastingName, programIn } from './images.ts';
 import { type LabelOptions, networkLabels } from './labels.ts';
 import { removeProject } from './leftovers.ts';
@@ -147,6 +147,7 @@ export class DockerRuntime implements Runtime {
         const container = await this.#makeMember(wanted, this.#namespace(namespace).container, signal);
         const preload = processControls ? this.#preloads.get(service.image) : undefined;
         if (preload) await copyControls(container, preload);
+        await copyServiceFiles(container, service);
         this.#services.set(service.name, service);
         await this.#launch(service.name, container, signal);
       }),

@@ -43,6 +43,7 @@ export class LocalProcess {
   constructor(options: LocalProcessOptions) {
     this.name = options.name;
     this.#options = options;
+    mkdirSync(this.#workingFolder, { recursive: true });
   }
 
   get pid(): number | undefined {
@@ -62,7 +63,6 @@ export class LocalProcess {
     if (['running', 'stopped'].includes(this.state())) throw new InfrastructureError(`${this.name} runs already`);
     const { argv, environment, mounts, kept } = this.#options;
     const cwd = this.#workingFolder;
-    mkdirSync(cwd, { recursive: true });
     const [program = '', ...rest] = argv;
     const pairs = mounts.flatMap(({ from, at }) => [from, at]);
     const shell = ['/bin/sh', '-c', kept ? WITH_MOUNTS : UNLESS_ORPHAN + WITH_MOUNTS, mounts.map(() => '+').join(' '), ...pairs];

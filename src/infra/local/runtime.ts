@@ -1,6 +1,6 @@
 /** Local mode: servers are processes, and each network namespace of the plan is a loopback address. */
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { until } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
@@ -113,6 +113,7 @@ export class LocalRuntime implements Runtime {
       kept: this.#kept,
     });
     this.#processes.set(service.name, process);
+    for (const { path, content } of service.files ?? []) writeFileSync(process.path(basename(path)), fill(content, namespace.address));
     process.start();
   }
 
