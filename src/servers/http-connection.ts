@@ -1,5 +1,6 @@
 /** The conductor's connection to a server with an HTTP API. Each request has a deadline. */
 import { Agent, request } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { namedWithin, within } from '../model/deadline.ts';
@@ -23,6 +24,15 @@ export interface AdminResponse {
   readonly date: string;
 }
 
+export interface HttpApi {
+  /** Answered as long as the server runs. */
+  readonly healthRequest: AdminRequest;
+  /** The server speaks only TLS, with a certificate that it makes when we start it. */
+  readonly selfSigned?: true;
+  /** Sent with every request. */
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
 /** etcd reports errors in JSON, Consul in plain text. */
 const refusalIn = (answer: string, status: number | undefined): string =>
   /"message":"([^"]+)"/.exec(answer)?.[1] ?? (answer.trim() || `it answered ${status}`);
@@ -30,17 +40,18 @@ const refusalIn = (answer: string, status: number | undefined): string =>
 export class HttpConnection implements Connection {
   readonly #name: string;
   readonly #address: Address;
-  readonly #there: AdminRequest;
+  readonly #api: HttpApi;
   readonly #agent: Agent;
   #socket: Socket | undefined;
   #sockets = 0;
 
-  /** `there`: what the server answers as long as it runs. `sockets`: with one, what is asked later waits for the answers before. */
-  constructor(name: string, address: Address, healthRequest: AdminRequest, sockets = Number.POSITIVE_INFINITY) {
+  /** `sockets`: with one, a request waits for the answers to earlier ones. */
+  constructor(name: string, address: Address, api: HttpApi, sockets = Number.POSITIVE_INFINITY) {
     this.#name = name;
     this.#address = address;
-    this.#there = healthRequest;
-    this.#agent = new Agent({ keepAlive: true, maxSockets: sockets });
+    this.#api = api;
+    const options = { keepAlive: true, maxSockets: sockets };
+    this.#agent = api.selfSigned ? new TlsAgent({ ...options, rejectUnauthorized: false }) : new Agent(options);
   }
 
   /** The number of the current connection, from 1; undefined without one. */
@@ -60,8 +71,10 @@ export class HttpConnection implements Connection {
    */
   protected async send({ method, path, body = '', notFoundBody }: AdminRequest): Promise<AdminResponse> {
     const { host, port } = this.#address;
+    const { selfSigned, headers = {} } = this.#api;
+    const protocol = selfSigned ? 'https:' : 'http:';
     return new Promise((resolve, reject) => {
-      const pendingRequest = request({ host, port, path, method, agent: this.#agent }, (response) => {
+      const pendingRequest = request({ protocol, host, port, path, method, headers, agent: this.#agent }, (response) => {
         text(response).then((answer) => {
           const { date = '' } = response.headers;
           if (response.statusCode === 200) resolve({ body: answer, date });
@@ -81,7 +94,8 @@ export class HttpConnection implements Connection {
   }
 
   async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
-    return within(limit, `${this.#name} ${this.#there.path}`, this.send(this.#there), signal).then(
+    const { healthRequest } = this.#api;
+    return within(limit, `${this.#name} ${healthRequest.path}`, this.send(healthRequest), signal).then(
       () => true,
       () => false,
     );

@@ -2,7 +2,7 @@
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import { answeredWithin } from './answered-within.ts';
-import { type AdminRequest, HttpConnection } from './http-connection.ts';
+import { type AdminRequest, type HttpApi, HttpConnection } from './http-connection.ts';
 import type { Arrival, ArrivalTest, ClockReading, Probe } from './server.ts';
 
 /** Takes some milliseconds on a current machine. */
@@ -10,9 +10,7 @@ const WORK = 4;
 const SECOND: Millis = 1_000;
 
 /** Requests that a server answers without the other members of its cluster. */
-export interface MetricsApi {
-  /** Answered as long as the server runs. */
-  readonly healthRequest: AdminRequest;
+export interface MetricsApi extends HttpApi {
   readonly metrics: string;
   /** A request that only probes send, and the metric that counts it, with its older names. */
   readonly probeRequest: AdminRequest;
@@ -26,7 +24,7 @@ export class MetricsServer extends HttpConnection {
   #probesCounted = 0;
 
   constructor(name: string, address: Address, api: MetricsApi) {
-    super(name, address, api.healthRequest);
+    super(name, address, api);
     this.#api = api;
   }
 
@@ -86,9 +84,9 @@ export class MetricsProbe extends HttpConnection implements Probe {
   readonly #probe: AdminRequest;
   readonly #server: MetricsServer;
 
-  constructor(name: string, address: Address, { healthRequest, probeRequest }: MetricsApi, server: MetricsServer) {
-    super(name, address, healthRequest, 1);
-    this.#probe = probeRequest;
+  constructor(name: string, address: Address, api: MetricsApi, server: MetricsServer) {
+    super(name, address, api, 1);
+    this.#probe = api.probeRequest;
     this.#server = server;
   }
 
