@@ -1,4 +1,5 @@
 /** Connects a contender to a custom lock: starts its program, or loads its module. */
+import { dirname } from 'node:path';
 import { type CustomLock, type CustomLockAssignment, PREFLIGHT_TTL } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
@@ -6,6 +7,7 @@ import type { Lock } from '../model/lock.ts';
 import { type Open, openTogether } from '../model/open-together.ts';
 import type { Clock, Millis } from '../model/time.ts';
 import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../model/topology.ts';
+import { writeClientFiles } from '../servers/client-files.ts';
 import type { ClientAddresses, ClientSupport } from '../servers/kind.ts';
 import { clientsOf } from '../servers/kinds.ts';
 import { AnsweringServer } from './answering-server.ts';
@@ -148,10 +150,11 @@ interface DriverContext {
 
 const startDriver = async (source: CustomLock['source'], contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
   const { name } = contender;
-  const { addresses, environment, lockName, word, workLog, ttl } = context;
+  const { addresses, lockName, word, workLog, ttl } = context;
+  const environment = { ...context.environment, ...writeClientFiles(addresses, dirname(contender.history), name) };
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
-    const { variables: _, ...moduleAddresses } = addresses;
+    const { variables: _, files: __, ...moduleAddresses } = addresses;
     return ModuleDriver.connect(source.file, { ...moduleAddresses, ttl, contender: name }, lockName);
   }
   return new ProgramDriver({

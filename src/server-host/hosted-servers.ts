@@ -1,14 +1,17 @@
 /** Servers for tests, with the relays that their clients connect to and the faults that tests ask for. */
+import { rm } from 'node:fs/promises';
 import { withoutContenders } from '../faults/without-contenders.ts';
 import { readComposeFile } from '../infra/compose/file.ts';
 import { planCluster } from '../infra/compose/plan-cluster.ts';
 import { cleanUp } from '../infra/leftovers.ts';
 import { composePath } from '../infra/package-root.ts';
+import { makeTempFolder } from '../infra/temp-folder.ts';
 import { UsageError } from '../model/errors.ts';
 import { openTogether } from '../model/open-together.ts';
 import { newSeed } from '../model/random.ts';
 import { ARRANGEMENTS } from '../model/topology.ts';
 import { checkMode } from '../servers/check-mode.ts';
+import { writeClientFiles } from '../servers/client-files.ts';
 import { clientsOf } from '../servers/kinds.ts';
 import { startCluster } from '../servers/start-cluster.ts';
 import { chooseMode, newProject, openRuntime } from '../testbed/choose-mode.ts';
@@ -27,6 +30,11 @@ export interface HostContext {
   readonly signal: AbortSignal;
 }
 
+const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly path: string } => {
+  const path = makeTempFolder(project, { kept });
+  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
+};
+
 /** @throws UsageError or InfrastructureError; then nothing is left */
 export const startHostedServers = (
   { on, infra, stays, composeFile, publishAddress }: StartRequest['start'],
@@ -42,7 +50,9 @@ export const startHostedServers = (
     const plan = planCluster(compose, { topologies: [on], apart: [] });
     const runtime = open(await openRuntime(mode, { project: newProject(), outlivesUs: stays, file: compose.path, say, publishAddress }));
     const cluster = open(await startCluster({ runtime, plan, signal }));
-    const description = describeServers(on, cluster, plan, await clients.addresses(cluster.serversFor('contenders'), open));
+    const addresses = await clients.addresses(cluster.serversFor('contenders'), open);
+    const paths = addresses.files && writeClientFiles(addresses, open(folderFor(runtime.project, stays)).path, 'client');
+    const description = describeServers(on, cluster, plan, { ...addresses, variables: { ...addresses.variables, ...paths } });
     const faults = new RequestedFaults(withoutContenders(cluster, newSeed(), signal), await cluster.succession?.primary());
     return {
       description,

@@ -41,6 +41,8 @@ export interface ClientAddresses {
   readonly group?: string;
   /** The same as environment variables, with common names. */
   readonly variables: Readonly<Record<string, string>>;
+  /** The contents of configuration files, each by the variable that must have its path. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 /** How clients of custom locks behave with one kind of server. */
