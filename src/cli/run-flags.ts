@@ -27,6 +27,7 @@ export interface RunFlags {
   readonly nodes?: readonly string[];
   readonly server?: readonly string[];
   readonly yes?: true;
+  readonly setup?: string;
   readonly seed?: string;
   readonly contenders?: number;
   readonly ttl?: number;

@@ -4,7 +4,7 @@ import { UsageError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import { type DiskLoss, LOSSES, type ServerProcess } from '../servers/server.ts';
-import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
+import { type AimedFault, defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
 import { aimAtNodes } from './node-fault.ts';
 import { closeLink } from './refuse.ts';
 import { selector } from './target.ts';
@@ -78,17 +78,25 @@ const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefi
   };
 };
 
+/** Servers that have all lost their data are set up again. Otherwise the remaining ones know the setup. */
+const withSetup = (fault: AimedFault, { cluster: { setup, lockNodes } }: FaultContext): AimedFault => {
+  if (!setup || fault.nodes.length < lockNodes.length) return fault;
+  return { ...fault, heal: () => fault.heal().then(setup.run), healLimit: (fault.healLimit ?? 0) + setup.limit };
+};
+
 export const kill = defineFault({
   kind: 'kill',
   sentence:
     'End nodes (SIGKILL, or asked to stop); they start again when healed, empty unless they persist, and then without what `lose` takes.',
   parameters,
   needs: ({ lose }) => ({ processes: true, abilities: lose === undefined ? [] : [lose === 'everything' ? 'erasure' : 'redis'] }),
-  aim: ({ nodes, how, lose }, context) =>
-    aimAtNodes(
+  async aim({ nodes, how, lose }, context) {
+    const fault = await aimAtNodes(
       context,
       nodes,
       (names) => `${how} ${names}`,
       (node) => endNode(node, how, lose, context),
-    ),
+    );
+    return lose === 'everything' ? withSetup(fault, context) : fault;
+  },
 });

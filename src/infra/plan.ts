@@ -84,6 +84,8 @@ export interface ClusterPlan {
   readonly externalNodes: readonly ExternalNode[];
   /** The scenario's settings that are applied after the servers have started. */
   readonly settings: Servers;
+  /** The process of `--setup`, which ends when it has prepared the servers. */
+  readonly setupCommand?: NodePlan;
   /** The path of the compose file, for compose's labels and for messages. */
   readonly file: string;
 }

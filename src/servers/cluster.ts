@@ -23,6 +23,8 @@ export interface Cluster extends AsyncDisposable {
   readonly versions: Readonly<Record<string, string>>;
   /** Only if the servers have a primary or a leader that another can replace. */
   readonly succession?: Succession;
+  /** Prepares the servers again after all have lost their data. Only if they need that. */
+  readonly setup?: { run(): Promise<void>; readonly limit: Millis } | undefined;
   readonly ledger: Address;
   /** The address of each node, without proxies. For external servers it may contain credentials, so it must not be shown. */
   readonly addresses: ReadonlyMap<string, Endpoint>;

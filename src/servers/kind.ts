@@ -7,7 +7,7 @@ import type { Runtime } from '../infra/runtime.ts';
 import type { Open } from '../model/open-together.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
-import type { Node } from './cluster.ts';
+import type { Cluster, Node } from './cluster.ts';
 import type { Probe, Server, Succession } from './server.ts';
 
 /** What a kind needs to start its servers. */
@@ -27,6 +27,7 @@ export interface ReadyServers {
   /** Undefined if they cannot be asked. */
   readonly version?: string;
   readonly succession?: Succession;
+  readonly setup?: Cluster['setup'];
   /** What a lock needs besides the nodes' addresses, if it uses these links. */
   lockServers?(links: readonly Link[]): Partial<LockServers>;
 }

@@ -142,6 +142,10 @@ class StartedCluster implements Cluster {
     return new Map<string, Endpoint>([...ownAddresses, ...this.#plan.externalNodes.map(({ name, endpoint }) => [name, endpoint] as const)]);
   }
 
+  get setup(): Cluster['setup'] {
+    return this.#ready.find(({ setup }) => setup)?.setup;
+  }
+
   get ledger(): Address {
     return this.addresses.get('ledger') as Address;
   }

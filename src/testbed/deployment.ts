@@ -27,7 +27,7 @@ export const withUsersServers = (plan: ClusterPlan, { usersServers, mode }: Depl
     case 'external':
       return useExternalServers(plan, usersServers.servers, mode);
     case 'commands':
-      return useServerCommands(plan, usersServers.servers);
+      return useServerCommands(plan, usersServers.servers, usersServers.setup);
   }
 };
 

@@ -6,7 +6,7 @@ export type UsersServers =
   /** They run already: `--nodes`, or `--server host:port`. */
   | { readonly kind: 'external'; readonly servers: readonly ExternalServer[] }
   /** Each run starts them as local processes: `--server 'command'`. */
-  | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[] };
+  | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[]; readonly setup?: string | undefined };
 
 /** Empty unless the servers run already. */
 export const externalServersOf = (usersServers: UsersServers | undefined): readonly ExternalServer[] =>

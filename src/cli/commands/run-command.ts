@@ -118,6 +118,7 @@ export const addRunCommand = (program: Command, scenarios: readonly Scenario[], 
       repeated,
     )
     .option('--yes', 'go on even if the servers of --nodes hold other data, or those of --server are on other machines')
+    .option('--setup <command>', 'prepares the servers that --server has started, before the lock uses them')
     .option('--publish-address <ip>', PUBLISH_ADDRESS, ipAddress('--publish-address'))
     .option('--seed <text>', 'repeats the random choices of a run; default: a new one')
     .option('--contenders <n>', 'how many processes contend', wholeNumber('--contenders'))

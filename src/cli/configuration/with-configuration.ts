@@ -16,7 +16,8 @@ export const withConfiguration = (
     const { env, nodes, server, yes } = flags;
     const option = nodes || server ? repeated() : undefined;
     const servers = option && flags[option] && { [option]: flags[option] };
-    return { ...typed, flags: { ...(env && { env }), ...servers, ...(yes && { yes }), ...typed.flags } };
+    const setup = option === 'server' && !typed.flags.server && flags.setup !== undefined && { setup: flags.setup };
+    return { ...typed, flags: { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }), ...typed.flags } };
   }
   const remaining: { -readonly [K in keyof RunFlags]?: RunFlags[K] } = { ...flags };
   const names = typed.flags.scenario?.filter((name) => name !== ALL) ?? [];
@@ -37,6 +38,7 @@ export const withConfiguration = (
     delete remaining.server;
     delete remaining.yes;
   }
+  if (typed.flags.server || !remaining.server) delete remaining.setup;
   const hasLock = typed.command.length > 0 || typed.flags.lock !== undefined;
   return { flags: { ...remaining, ...typed.flags }, command: hasLock ? typed.command : command };
 };

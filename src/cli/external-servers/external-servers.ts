@@ -20,14 +20,18 @@ import type { RunFlags } from '../run-flags.ts';
 /** An alternative to `--nodes`: everyone on the machine can read passwords on a command line. */
 const VARIABLE = 'REDLOCK_CHAOS_NODES';
 
-type ServerFlags = Pick<RunFlags, 'infra' | 'nodes' | 'server' | 'yes' | 'env' | 'lock'>;
+type ServerFlags = Pick<RunFlags, 'infra' | 'nodes' | 'server' | 'yes' | 'env' | 'lock' | 'setup'>;
 
 /** The servers that the user named, if any. @throws UsageError if they cannot be used, or an option is missing */
-export const usersServersIn = ({ infra, nodes, server, yes, env = {}, lock = [] }: ServerFlags): UsersServers | undefined => {
+export const usersServersIn = ({ infra, nodes, server, yes, env = {}, lock = [], setup }: ServerFlags): UsersServers | undefined => {
+  if (setup !== undefined && !server?.some(isServerCommand))
+    throw new UsageError('--setup prepares servers that a command starts, and there is no such command', {
+      hint: "Add --server 'COMMAND', or leave out --setup.",
+    });
   if (server) {
     if (nodes)
       throw new UsageError('--nodes and --server both name the servers', { hint: 'Use --nodes for Redis, and --server for others.' });
-    const usersServers = readServerOption(server, infra, yes === true);
+    const usersServers = readServerOption(server, infra, yes === true, setup);
     // A module gets the addresses as arguments.
     if (lock.length === 0) checkVariables(env, serverNamesOf(usersServers));
     return usersServers;
@@ -43,13 +47,13 @@ export const usersServersIn = ({ infra, nodes, server, yes, env = {}, lock = [] 
   return { kind: 'external', servers: readExternalServers(addresses) };
 };
 
-const readServerOption = (server: readonly string[], infra: RunFlags['infra'], yes: boolean): UsersServers => {
+const readServerOption = (server: readonly string[], infra: RunFlags['infra'], yes: boolean, setup: string | undefined): UsersServers => {
   if (!server.some(isServerCommand)) return { kind: 'external', servers: readRunningServers(server, yes) };
   if (infra === 'docker')
     throw new UsageError('--server: a command starts its server on this machine, and --infra docker in containers', {
       hint: 'Leave out --infra.',
     });
-  return { kind: 'commands', servers: readServerCommands(server) };
+  return { kind: 'commands', servers: readServerCommands(server), setup };
 };
 
 const ANSWER_LIMIT: Millis = 5_000;

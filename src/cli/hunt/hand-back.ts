@@ -40,13 +40,14 @@ const unusedFile = (name: string): string => {
 };
 
 /** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
-const optionsFor = ({ name, customLock }: LockDefinition, { env = {}, server = [], composeFile }: RunFlags): string[] => {
+const optionsFor = ({ name, customLock }: LockDefinition, { env = {}, server = [], setup, composeFile }: RunFlags): string[] => {
   const compose = composeFile === undefined ? [] : ['--compose-file', composeFile];
   if (!customLock) return [...compose, '--lock', name];
   const { source, on } = customLock;
   return [
     ...compose,
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
+    ...(setup === undefined ? [] : ['--setup', setup]),
     ...Object.keys(env).flatMap((variable) => ['--env', on === 'other' ? `${variable}=…` : variable]),
     ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
   ];

@@ -27,6 +27,7 @@ export const withHuntOptions = (command: Command): Command =>
     .option('--infra <where>', 'docker, local or auto', oneOf('--infra', INFRA_CHOICES))
     .option('--env <name[=value]>', 'for a lock of your own: a variable to pass on; may be repeated', variable)
     .option('--server <[name=]host:port or command>', 'for a lock of your own: a server of any kind, as for run', repeated)
+    .option('--setup <command>', 'prepares the servers that --server has started, as for run')
     .option('--yes', 'go on even if the servers of --server are on other machines')
     .option('--json', 'print one JSON document in place of the report');
 

@@ -2,6 +2,7 @@
 import { UsageError } from '../../model/errors.ts';
 import type { ClientSupport, StartedKind } from '../kind.ts';
 import { OtherProbe, OtherServer } from './server.ts';
+import { runSetup, SETUP_LIMIT } from './setup.ts';
 
 /** Programs find the links by the names in `--env`, not by variables of ours. */
 const otherClients: ClientSupport = {
@@ -23,10 +24,14 @@ export const other: StartedKind = {
   connect: (name, endpoint) => new OtherServer(name, endpoint),
   probe: (name, endpoint, server) => new OtherProbe(name, endpoint, server as OtherServer),
   clients: otherClients,
-  async start({ runtime, plan, withRole, start }) {
+  async start({ runtime, plan, signal, withRole, start }) {
     for (const { name, server } of withRole('other'))
       (server as OtherServer).processIs(async () => ({ id: String(await runtime.processId?.(name)) }));
     await start(plan.nodes.filter(({ role }) => role === 'other'));
-    return {};
+    const { setupCommand } = plan;
+    if (!setupCommand) return {};
+    const setup = { run: () => runSetup(runtime, setupCommand, signal), limit: SETUP_LIMIT };
+    await setup.run();
+    return { setup };
   },
 };

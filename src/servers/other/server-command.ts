@@ -2,10 +2,11 @@
  * Servers that a command of the user starts: `--server 'nats-server -a {host} -p {port} -js -sd {folder}'`. They run as local processes in the places of our own
  * independent servers.
  */
-import type { ClusterPlan, NodePlan, ServicePlan } from '../../infra/plan.ts';
+import type { ClusterPlan, NodePlan } from '../../infra/plan.ts';
 import { UsageError } from '../../model/errors.ts';
 import { replaceServers } from '../replace-servers.ts';
 import { namedServers } from './server-name.ts';
+import { SETUP_NAME, SETUP_STATUS } from './setup.ts';
 
 export interface ServerCommand {
   readonly name: string;
@@ -54,43 +55,63 @@ const here = (): string => `cd '${process.cwd().replaceAll("'", "'\\''").replace
 /** The folder is emptied if `kept` is: see `delete-data.ts`. */
 const EMPTIED = '[ ! -e kept ] || [ -s kept ] || find . -mindepth 1 -delete; echo kept >kept; ';
 
-/** `ports`: of all servers, by name. */
-const serviceOf = ({ name, command }: ServerCommand, ports: ReadonlyMap<string, number>, place: ServicePlan): ServicePlan => {
-  const placesOf = (prefix: string, port: number): (readonly [string, string])[] => [
-    [`${prefix}host`, HOST],
-    [`${prefix}port`, String(port)],
-    [`${prefix}peer-port`, String(port + PEER_PORTS)],
-  ];
-  const values = new Map([
-    ...[...ports].flatMap(([one, port]) => [[one, `${HOST}:${port}`] as const, ...placesOf(`${one}.`, port)]),
-    ...placesOf('', ports.get(name) ?? 0),
-    ['folder', FOLDER] as const,
+/** Whether a command gives a server the address of its link. The server passes that on to all clients, so they share the link. */
+export const announcesLink = (command: string): boolean => /\{([a-z][a-z0-9-]*\.)?announce\}/.test(command);
+
+interface ServerPorts {
+  readonly name: string;
+  readonly port: number;
+  /** Of the link that contenders share. Undefined if each has its own. */
+  readonly linkPort: number | undefined;
+}
+
+type Placeholder = readonly [name: string, value: string];
+
+const placeholdersOf = (prefix: string, { port, linkPort }: ServerPorts): Placeholder[] => [
+  [`${prefix}host`, HOST],
+  [`${prefix}port`, String(port)],
+  [`${prefix}peer-port`, String(port + PEER_PORTS)],
+  ...(linkPort === undefined ? [] : [[`${prefix}announce`, `${HOST}:${linkPort}`] as const]),
+];
+
+/** `own`: the server that a placeholder without a name refers to. */
+const filledIn = (command: string, own: ServerPorts, servers: readonly ServerPorts[]): string => {
+  const values = new Map<string, string>([
+    ...servers.flatMap((one): Placeholder[] => [[one.name, `${HOST}:${one.port}`], ...placeholdersOf(`${one.name}.`, one)]),
+    ...placeholdersOf('', own),
+    ['folder', FOLDER],
   ]);
-  const filled = command.replace(PLACEHOLDER, (found, wanted: string | undefined) =>
-    wanted === undefined ? '$$' : (values.get(wanted) ?? found),
-  );
-  return {
-    ...place,
-    name,
-    entrypoint: ['sh', '-c'],
-    command: [`${EMPTIED}${here()}${inPlaceOfShell(filled)}`],
-    environment: Object.fromEntries(
-      Object.entries(process.env).flatMap(([variable, value]) => (value === undefined ? [] : [[variable, value.replaceAll('$', '$$$$')]])),
-    ),
-  };
+  return command.replace(PLACEHOLDER, (found, wanted: string | undefined) => (wanted === undefined ? '$$' : (values.get(wanted) ?? found)));
 };
 
-/** The plan must have at least as many independent nodes as there are commands. */
-export const useServerCommands = (plan: ClusterPlan, commands: readonly ServerCommand[]): ClusterPlan => {
-  if (commands.length === 0) return plan;
+/** Runs a shell script in the place of one of our servers, with the user's environment. */
+const nodeOf = (name: string, script: string, place: NodePlan): NodePlan => {
+  const variables = Object.entries(process.env).map(([variable, value = '']) => [variable, value.replaceAll('$', '$$$$')]);
+  const service = { ...place.service, name, entrypoint: ['sh', '-c'], command: [script], environment: Object.fromEntries(variables) };
+  return { ...place, name, role: 'other', processControls: false, service };
+};
+
+/** The plan must have at least as many independent nodes as there are commands. `setup`: the command of `--setup`. */
+export const useServerCommands = (plan: ClusterPlan, commands: readonly ServerCommand[], setup?: string): ClusterPlan => {
   const { places, nodes, namespaces } = replaceServers(
     plan,
     commands.map(({ name }) => name),
   );
-  const ports = new Map(commands.map(({ name }, place) => [name, places[place]?.port ?? 0]));
-  const started = commands.map((command, place): NodePlan => {
-    const own = places[place] as NodePlan;
-    return { ...own, name: command.name, role: 'other', processControls: false, service: serviceOf(command, ports, own.service) };
+  const sharedLinks = namespaces.flatMap(({ links }) => links).filter(({ from }) => from === 'contenders');
+  const servers = commands.map(({ name, command }, index) => {
+    const place = places[index] as NodePlan;
+    return { name, command, place, port: place.port, linkPort: sharedLinks.find(({ to }) => to === name)?.port };
   });
-  return { ...plan, namespaces, nodes: [...nodes, ...started] };
+  const [first] = servers;
+  if (!first) return plan;
+  const started = servers.map((one) =>
+    nodeOf(one.name, `${EMPTIED}${here()}${inPlaceOfShell(filledIn(one.command, one, servers))}`, one.place),
+  );
+  const setupScript = setup && `(${here()}${filledIn(setup, first, servers)}\n); echo $$? >${SETUP_STATUS}`;
+  return {
+    ...plan,
+    namespaces,
+    nodes: [...nodes, ...started],
+    ...(setupScript && { setupCommand: nodeOf(SETUP_NAME, setupScript, first.place) }),
+  };
 };

@@ -5,7 +5,7 @@ import { isContenderName } from '../../model/scenario.ts';
 /** The number of servers for which docker-compose.yml has links. */
 const MOST = 5;
 const NAMED = /^([a-z][a-z0-9-]*)=(.*)$/s;
-const TAKEN = ['ledger', 'host', 'port', 'peer-port', 'folder'];
+const TAKEN = ['ledger', 'host', 'port', 'peer-port', 'folder', 'announce'];
 
 interface NamedServer {
   readonly name: string;
