@@ -16,6 +16,7 @@ import ghostAcquire from './ghost-acquire.ts';
 import idleRestart from './idle-restart.ts';
 import ignoreValidity from './ignore-validity.ts';
 import impatientWaiter from './impatient-waiter.ts';
+import inTurn from './in-turn.ts';
 import lateAnswers from './late-answers.ts';
 import lateExtend from './late-extend.ts';
 import lateRelease from './late-release.ts';
@@ -57,6 +58,7 @@ export const SCENARIOS: readonly Scenario[] = [
   primaryIsolated,
   splitBrain,
   frozenPrimary,
+  inTurn,
   pauseHolder,
   fencedHolder,
   cutOffHolder,

@@ -21,11 +21,12 @@ import { mustMeet, neverInjected } from './required-faults.ts';
 import { ServersLeft } from './servers-left.ts';
 import { SharedReads } from './shared-reads.ts';
 import { UnmetLosses } from './unmet-losses.ts';
+import { UnreadyServers } from './unready-servers.ts';
 
 export class Coverage implements Checker {
   readonly name = 'coverage';
   readonly decides = 'validity';
-  readonly #begin: Pick<Begin, 'coverage' | 'stores'>;
+  readonly #begin: Pick<Begin, 'coverage' | 'stores' | 'unseen'>;
   readonly #servers: ServersLeft;
   /** The latest grant of each contender and key. */
   readonly #live = new TidyMap<string, Grant>((grant) => !isLive(grant, this.#grantedAt));
@@ -40,15 +41,18 @@ export class Coverage implements Checker {
   readonly #sharedReads = new SharedReads();
   readonly #unmetLosses: UnmetLosses;
   readonly #outlivedLeases: OutlivedLeases;
-  /** The lock refused every acquire while a fault could have lost its keys, so that no fault could hit a live lock. */
-  #refused = false;
+  readonly #unreadyServers = new UnreadyServers();
+  /** Steps before which the lock refused every acquire, so that their faults could hit no live lock. */
+  readonly #refusedSteps = new Set<string>();
   #grants = 0;
   #attempts = 0;
   #contended = 0;
   #entered = 0;
 
   constructor(
-    begin: Pick<Begin, 'coverage' | 'nodes' | 'stores'> & Partial<Pick<Begin, 'expectation' | 'longWork' | 'ttl'>> & ServersOfHistory,
+    begin: Pick<Begin, 'coverage' | 'nodes' | 'stores' | 'unseen'> &
+      Partial<Pick<Begin, 'expectation' | 'longWork' | 'ttl'>> &
+      ServersOfHistory,
   ) {
     this.#begin = begin;
     this.#unmetLosses = new UnmetLosses(begin.expectation);
@@ -67,7 +71,10 @@ export class Coverage implements Checker {
     opened: (hold) => this.#opened(hold),
     granted: (grant) => this.#granted(grant),
     'ok acquire': (event, _, holds) => this.#answered(event, holds),
-    'fail acquire': (event, _, holds) => this.#answered(event, holds),
+    'fail acquire': (event, _, holds) => {
+      this.#unreadyServers.failed(event);
+      this.#answered(event, holds);
+    },
     'info acquire': (event, _, holds) => this.#answered(event, holds),
     // An optimistic lock keeps nobody out. Two contenders that read the same value contend for it.
     'ok read': (event) => {
@@ -82,9 +89,13 @@ export class Coverage implements Checker {
     fault: (event, line, holds) => this.#fault(event, line, holds),
     milestone: (event) => {
       this.#servers.milestone(event);
-      if (event.what === 'refused') this.#refused = true;
+      if (event.what === 'refused') this.#refusedSteps.add(event.step);
     },
   };
+
+  get #refused(): boolean {
+    return this.#refusedSteps.size > 0;
+  }
 
   get #compares(): boolean {
     return this.#begin.stores === 'compare';
@@ -105,6 +116,7 @@ export class Coverage implements Checker {
 
   #opened(hold: Hold): void {
     this.#entered += 1;
+    this.#unreadyServers.opened(hold);
     for (const fault of this.#open) fault.checkHold(hold);
     if (!hold.grant) this.#sharedKeys.opened(hold);
   }
@@ -124,12 +136,18 @@ export class Coverage implements Checker {
 
   #fault(event: EventOf<'fault'>, line: number, holds: Holds): void {
     this.#servers.fault(event, line);
+    this.#unreadyServers.serversChanged();
     const span = this.#spans.see(event, line);
     if (!span || event.phase !== 'inject' || !mustMeet(this.#begin.coverage, event.step)) return;
     const fault = new FaultOnLock(span, this.#servers);
     for (const grant of this.#live.values()) if (isLive(grant, event.at)) fault.checkGrant(grant);
     for (const hold of holds.unfinished().holds) fault.checkHold(hold);
     this.#faults.push(fault);
+    if (this.#begin.unseen) {
+      // Nothing shows which server granted a later lock, so later holds say nothing about this fault.
+      if (this.#refusedSteps.has(event.step)) return;
+      this.#unreadyServers.injected(span, holds.unfinished().holds);
+    }
     this.#open = [...this.#open, fault];
   }
 
@@ -160,7 +178,10 @@ export class Coverage implements Checker {
     if (!available) return missing;
     for (const { fault, met, tested, unchallenged } of this.#faults) {
       // An unproved fault is reported elsewhere.
-      if (!met || tested || !Number.isFinite(fault.provedAt)) continue;
+      if (!met || !Number.isFinite(fault.provedAt)) continue;
+      const early = this.#unreadyServers.releasedEarly(fault);
+      if (early !== undefined) missing.push(finding(unreadyInWords(fault.words, early), [fault.injectLine]));
+      if (tested || early !== undefined) continue;
       const until = unchallenged.length > 0 ? `before ${list(unchallenged)} had left` : 'while anybody was inside';
       missing.push(
         finding(`After "${fault.words}" no server answered anybody else ${until}, so that no two could have met.`, [fault.injectLine]),
@@ -205,6 +226,9 @@ export class Coverage implements Checker {
     } as const;
   }
 }
+
+const unreadyInWords = (fault: string, holder: string): string =>
+  `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;
 
 /** A holder relies on its running lease even after a fault has removed its key. */
 const isLive = ({ releasedAt, keySeenAt, keyGoneAt, leaseEnd }: Grant, at: Nanos): boolean =>

@@ -30,6 +30,10 @@ export class Liveness implements Checker {
   readonly decides = 'availability';
   readonly #limit: Nanos;
   readonly #hasLease: boolean;
+  /** Set if no server shows the lock: how long it may rightly outlive its holder. */
+  readonly #unseenLease: Nanos | undefined;
+  /** Lines of steps that such a lock has missed since its last grant. A failed recovery explains them. */
+  readonly #missedSteps: number[] = [];
   /** By key: the end of the last hold or lease. */
   readonly #heldAt = new RecentMap<string, Nanos>(KEYS_REMEMBERED);
   /** By key: the latest grant, whose lease may still run. */
@@ -73,7 +77,8 @@ export class Liveness implements Checker {
   /** In a replicated quorum, the answering node is not the one that decides. */
   readonly #isReplicatedQuorum: boolean;
 
-  constructor(begin: Pick<Begin, 'ttl' | 'nodes'> & ServersOfHistory) {
+  constructor(begin: Pick<Begin, 'ttl' | 'nodes' | 'unseen' | 'session'> & ServersOfHistory) {
+    this.#unseenLease = begin.unseen && nanos(begin.session ?? 0);
     this.#hasLease = begin.ttl !== undefined;
     this.#limit = begin.ttl === undefined ? Number.POSITIVE_INFINITY : nanos(begin.ttl) * PENDING_TTLS;
     this.#silent = new SilentServers(begin);
@@ -172,6 +177,7 @@ export class Liveness implements Checker {
     if (before) this.#held(key, leasedUntil(before, at));
     this.#grants.set(key, grant);
     this.#granted = true;
+    this.#missedSteps.length = 0;
     this.#workedAt = at;
     this.#answers = answers;
     // The old primary may go on granting.
@@ -191,6 +197,7 @@ export class Liveness implements Checker {
     }
     const missed = missedRecovery(event);
     if (missed) this.#missed(missed, event, line, holds);
+    else if (event.what === 'missed' && this.#unseenLease !== undefined) this.#missedSteps.push(line);
   }
 
   /** Judges a missed recovery. A holder with a running lease rightly keeps others out, which is no failure of the lock. */
@@ -206,7 +213,7 @@ export class Liveness implements Checker {
         ? `The lock ${why === undefined ? 'did not work again' : 'was not seen to work again'}: ${detail}.`
         : `The lock ${why === undefined ? 'stopped working' : 'was not seen to go on working'}, and no fault had met it: ${seen} of ${wanted} grants came${within > 0 ? ` in ${duration(within)}` : ''}.`,
       contenders: [],
-      lines: [line],
+      lines: [...this.#missedSteps, line],
       counts: why === undefined,
       ...(why !== undefined && { why }),
     });
@@ -216,10 +223,16 @@ export class Liveness implements Checker {
   #excuse(inUse: boolean, within: Millis, at: Nanos): string | undefined {
     if (this.#serversDown.since !== undefined) return undefined;
     if (inUse) return 'somebody was inside with a running lease for most of that time';
-    if (this.#standstills.deadMayHold(at) && !this.#hasEndlessKey) return 'a contender that died may have left its key until then';
+    if (this.#deadMayHold(at)) return 'a contender that died may have left its key until then';
     if (this.#hasSessionKey && this.#hadFaults) return 'a session may have kept the lock until then';
     if (this.#hadOnlyRestarted(at - nanos(within), at)) return 'its programs had been restarted, and had only just asked for it';
     return this.#silent.most(at - nanos(within), at) ? SILENCE : undefined;
+  }
+
+  #deadMayHold(at: Nanos): boolean {
+    const lease = this.#unseenLease;
+    if (lease === undefined) return this.#standstills.deadMayHold(at) && !this.#hasEndlessKey;
+    return this.#deaths.some((death) => at < death.at + lease);
   }
 
   /** Programs that end again and again are no such case: their lock may be the reason. */

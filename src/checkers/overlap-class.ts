@@ -94,6 +94,9 @@ const classOfWork = (
   return longestPause(...inside) > lease / 3 ? 'undetermined' : 'split-brain';
 };
 
+/** `timeout` was learnt from the next holder, who may ask seldom. The real lease is taken to be at least half as long. */
+export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > timeout / 2;
+
 /** The lock may have ended if its holder was held up, or worked for long without renewing it. How long it lasts is only known roughly. */
 const classOfUnseen = (
   earlier: Hold,
@@ -110,7 +113,7 @@ const classOfUnseen = (
   // The later one may have been granted the lock first, and have been paused before it entered.
   const before = [processOf(later.contender), later.enterAt - timeout, later.enterAt] as const;
   if (longestPause(...inside) > timeout / 3 || longestPause(...before) > timeout / 3) return 'undetermined';
-  return !renewed && later.enterAt - earlier.enterAt > timeout / 2 ? 'overrun' : 'split-brain';
+  return !renewed && mayHaveExpired(later.enterAt - earlier.enterAt, timeout) ? 'overrun' : 'split-brain';
 };
 
 /**

@@ -1,7 +1,7 @@
 /** Connects a contender to a custom lock: starts its program, or loads its module. */
 import { dirname } from 'node:path';
 import { type CustomLock, type CustomLockAssignment, PREFLIGHT_TTL } from '../model/custom-lock.ts';
-import { within } from '../model/deadline.ts';
+import { pause, within } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Lock } from '../model/lock.ts';
 import { type Open, openTogether } from '../model/open-together.ts';
@@ -10,6 +10,7 @@ import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../model
 import { writeClientFiles } from '../servers/client-files.ts';
 import type { ClientAddresses, ClientSupport } from '../servers/kind.ts';
 import { clientsOf } from '../servers/kinds.ts';
+import { READINESS_LIMIT } from '../servers/other/readiness.ts';
 import { AnsweringServer } from './answering-server.ts';
 import { type CustomLockOptions, ObservedCustomLock } from './custom-lock.ts';
 import { EndedError, type LockDriver } from './driver.ts';
@@ -31,6 +32,7 @@ const SHORTEST_ATTEMPT: Millis = 100;
 const UNSEEN_ATTEMPT: Millis = 500;
 /** All contenders warm up by acquiring the same lock, one after the other. */
 const WARM_UP_LIMIT: Millis = 50_000;
+const WARM_UP_RETRY: Millis = 100;
 
 interface ContenderContext {
   readonly name: string;
@@ -79,8 +81,9 @@ const connect = async (
     workLog,
     ttl: traits?.askedTtl ?? (typeof traits?.ownTtl === 'number' ? PREFLIGHT_TTL : ttl),
   };
-  const start = traits && isFirst ? startWarm : startDriver;
-  const driver = open(await start(source, contender, driverContext));
+  const start = (): Promise<LockDriver> => startDriver(source, contender, driverContext);
+  const ready = isSeen ? AbortSignal.abort() : AbortSignal.timeout(READINESS_LIMIT);
+  const driver = open(await (traits && isFirst ? startWarm(start, contender.name, ready) : start()));
   const otherHolders = open(new OtherHolders(contender.history, { self: contender.name, sameValue: traits?.sameValue ?? false }));
   const key = isSeen ? traits?.key : undefined;
   const answering = isSeen || !traits ? [] : contender.servers.nodes.map(({ name, address }) => new AnsweringServer(name, address, clock));
@@ -121,20 +124,30 @@ export const startWork = (
 /**
  * Starts a driver and has it acquire the lock once, so that its connections are open and its libraries are loaded when the run begins. A program
  * may end when it is refused: then it is started again.
+ * @param ready aborts when the servers must be ready. Until then only a grant shows that they are, so refusals and errors are followed by another attempt.
  */
-const startWarm = async (...[source, contender, context]: Parameters<typeof startDriver>): Promise<LockDriver> => {
+const startWarm = async (start: () => Promise<LockDriver>, name: string, ready: AbortSignal): Promise<LockDriver> => {
   for (;;) {
-    const driver = await startDriver(source, contender, context);
+    let driver: LockDriver | undefined;
     try {
-      await driver.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
-      const outcome = await within(WARM_UP_LIMIT, `${contender.name} acquiring its lock for the first time`, driver.acquire());
-      if (!('refused' in outcome)) await within(WARM_UP_LIMIT, `${contender.name} releasing its lock`, driver.release());
+      driver = await start();
+      while (!(await acquireOnce(driver, name)) && !ready.aborted) await pause(WARM_UP_RETRY);
       return driver;
     } catch (error) {
-      await driver[Symbol.asyncDispose]();
-      if (!(error instanceof EndedError && error.asking)) throw error;
+      await driver?.[Symbol.asyncDispose]();
+      if (!ready.aborted) await pause(WARM_UP_RETRY);
+      else if (!(error instanceof EndedError && error.asking)) throw error;
     }
   }
+};
+
+/** @returns whether the lock was granted; then it has been released */
+const acquireOnce = async (driver: LockDriver, name: string): Promise<boolean> => {
+  await driver.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
+  const outcome = await within(WARM_UP_LIMIT, `${name} acquiring its lock for the first time`, driver.acquire());
+  if ('refused' in outcome) return false;
+  await within(WARM_UP_LIMIT, `${name} releasing its lock`, driver.release());
+  return true;
 };
 
 interface DriverContext {

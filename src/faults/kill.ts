@@ -1,6 +1,8 @@
 /** Ends nodes. Healing starts them again, with what they have on disk. Contenders reach an independent node again only after we have counted its keys. */
 import { z } from 'zod';
-import { UsageError } from '../model/errors.ts';
+import type { Runtime } from '../infra/runtime.ts';
+import { pause } from '../model/deadline.ts';
+import { InfrastructureError, UsageError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import { type DiskLoss, LOSSES, type ServerProcess } from '../servers/server.ts';
@@ -9,6 +11,7 @@ import { aimAtNodes } from './node-fault.ts';
 import { closeLink } from './refuse.ts';
 import { selector } from './target.ts';
 
+const STATE_INTERVAL: Millis = 1_000;
 const SILENCE: Millis = 100;
 /** As for a first start: a server on Java takes long on a busy machine. */
 const RESTART_LIMIT: Millis = 30_000;
@@ -34,6 +37,18 @@ const behindClosedLinks = async (context: FaultContext, node: Node, work: () => 
 
 const isVolatile = async ({ server, role }: Node): Promise<boolean> =>
   role === 'independent' && server.persistence !== undefined && !(await server.persistence.isEnabled());
+
+/** @throws InfrastructureError with the last line of its log, within a second if the server has ended again */
+const awaitRestart = async ({ name, server }: Node, runtime: Runtime): Promise<void> => {
+  const settled = new AbortController();
+  const failure = async (): Promise<never> => {
+    do await pause(STATE_INTERVAL, settled.signal);
+    while ((await runtime.state(name)) !== 'exited');
+    const line = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
+    throw new InfrastructureError(`${name} does not answer: it ended after its restart. The last line of its log: ${line ?? 'none'}`);
+  };
+  await Promise.race([server.answered(RESTART_LIMIT, settled.signal), failure()]).finally(() => settled.abort());
+};
 
 const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefined, context: FaultContext): Promise<FaultActions> => {
   const { runtime } = context.cluster;
@@ -61,7 +76,7 @@ const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefi
       await behindClosedLinks(context, node, async () => {
         if (!started) await runtime.start(node.name);
         started = true;
-        await node.server.answered(RESTART_LIMIT);
+        await awaitRestart(node, runtime);
         after = await node.server.process();
       });
     },

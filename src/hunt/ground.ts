@@ -1,4 +1,5 @@
 /** What a hunt may do to a lock and its servers. A correct lock survives all of it. */
+import { UsageError } from '../model/errors.ts';
 import type { LockDefinition } from '../model/lock.ts';
 import type { Millis } from '../model/time.ts';
 import { ARRANGEMENTS, can, type TopologyKind } from '../model/topology.ts';
@@ -34,6 +35,8 @@ const VOTERS = 5;
 /** `requested`: the lease of `--ttl`. */
 export const groundOf = (lock: LockDefinition, requested: Millis | undefined): HuntGround => {
   const { on, source, traits } = lock.customLock ?? {};
+  if (traits?.sharesLinks)
+    throw new UsageError('a hunt cuts the links of one contender, and with {announce} all contenders share them', { hint: 'Use run.' });
   const topology = on ?? (lock.topologies[0] as TopologyKind);
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;

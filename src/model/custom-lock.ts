@@ -34,6 +34,10 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly ownTtl?: Millis | null;
   /** The lease that the preflight asked for, where no server shows the real one. Every run asks for the same, and so gets the lease in `ownTtl`. */
   readonly askedTtl?: Millis;
+  /** The names of the user's servers, where no server shows the lock. */
+  readonly serverNames?: readonly string[];
+  /** Its servers announce the address of a link, so all contenders use that link. */
+  readonly sharesLinks?: true;
   /** It renews its session during a hold, or a lease that no server shows. */
   readonly renews?: true;
   /** How long its lock stays blocked after its session has ended. */

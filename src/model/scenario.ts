@@ -130,7 +130,7 @@ export type Step = {
   readonly atLatest?: Millis;
   /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */
   readonly leftOut?: string;
-  /** Where the trigger does not come because the lock refuses everybody, the story goes on without a holder. */
+  /** Where the trigger does not come because the lock refuses everybody, the story goes on without a holder. With `atLatest`, waiting counts as a refusal. */
   readonly refusable?: true;
 } & Action;
 
@@ -182,6 +182,8 @@ export interface Story {
   readonly options?: Readonly<Record<string, string>>;
   readonly workload: Workload;
   readonly steps: readonly Step[];
+  /** The steps are repeated for each of the user's servers. In them, `this server` names it, and `the others` the rest. */
+  readonly inTurn?: true;
   readonly random?: RandomFaults;
   readonly recovery: Recovery;
   readonly coverage: CoverageDemand;

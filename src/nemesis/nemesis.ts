@@ -12,6 +12,7 @@ import { pause, within } from '../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../model/errors.ts';
 import type { HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
+import { duration } from '../model/phrases.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../model/time.ts';
 import type { Cluster } from '../servers/cluster.ts';
@@ -63,9 +64,12 @@ export class Nemesis {
   #heldKey: string | undefined;
   /** Nodes that granted each contender's latest acquire. */
   readonly #votes = new Map<string, readonly string[]>();
+  readonly #earlyExits: HistoryEvent[] = [];
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
+  /** Whether a contender has been waiting inside an acquire since then. */
+  #hasWaited = false;
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -108,16 +112,21 @@ export class Nemesis {
   async #arm(step: Step): Promise<void> {
     this.#options.watch.mark();
     this.#refusals = 0;
+    this.#hasWaited = false;
     await this.#detention.prepare(step);
   }
 
   #see(event: HistoryEvent): void {
     this.#acquireGates.see(event);
     this.#detention.see(event);
+    const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
+    if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) this.#earlyExits.push(event);
     // A program may end when its lock refuses it.
     if (event.type === 'death' || (event.type === 'fail' && event.f === 'acquire' && !event.waits)) this.#refusals += 1;
+    if (event.type === 'fail' && event.waits) this.#hasWaited = true;
     if (event.type !== 'ok' || event.f !== 'acquire') return;
     this.#refusals = 0;
+    this.#hasWaited = false;
     const granted = (event.answers ?? []).filter(({ said }) => said === 'granted').map(({ node }) => node);
     this.#votes.set(event.writer, granted);
   }
@@ -149,19 +158,20 @@ export class Nemesis {
       heldKey: this.#heldKey,
       start,
       ttl: story.workload.ttl,
+      earlyExits: this.#earlyExits,
       atGate: this.#acquireGates.waiting,
     };
     const trigger = await unlessLate(waitFor(step.when, step.atLatest ?? limit, context), 'missed', signal);
     this.#detention.disarm();
-    const isRefused = trigger === 'missed' && step.refusable === true && this.#refusals >= REFUSALS;
-    if (trigger === 'missed' && !isRefused && step.atLatest === undefined) {
+    const refusal = trigger === 'missed' ? this.#refusalIn(step) : undefined;
+    if (trigger === 'missed' && refusal === undefined && step.atLatest === undefined) {
       log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${limit} ms`);
       if (step.leftOut !== undefined) throw new UsageError(step.leftOut);
       return false;
     }
     const event = trigger === 'missed' ? undefined : trigger;
-    if (isRefused) {
-      log.milestone(step.name, 'refused', `the lock refused everybody ${this.#refusals} times`);
+    if (refusal !== undefined) {
+      log.milestone(step.name, 'refused', refusal);
       await this.#detention.releaseAll();
     } else if (trigger === 'missed') {
       log.milestone(step.name, 'triggered', `${step.atLatest} ms had passed`);
@@ -181,6 +191,14 @@ export class Nemesis {
     if (!armsNextFirst && next) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
     return done;
+  }
+
+  /** In words, if the step's trigger has not come because the lock let nobody in. */
+  #refusalIn({ refusable, atLatest }: Step): string | undefined {
+    if (!refusable) return undefined;
+    if (this.#refusals >= REFUSALS) return `the lock refused everybody ${this.#refusals} times`;
+    const wasAsked = this.#hasWaited || this.#refusals > 0;
+    return atLatest !== undefined && wasAsked ? `the lock let nobody in for ${duration(atLatest)}` : undefined;
   }
 
   /** Calls `onLanded` once the fault has taken effect. From then on the holder may leave. */

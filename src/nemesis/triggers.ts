@@ -20,6 +20,8 @@ export interface TriggerContext extends FaultContext {
   readonly start: Nanos;
   /** Contenders that wait at their acquire gate. */
   readonly atGate: ReadonlySet<string>;
+  /** The `exit` of each contender that has one attempt, and has ended that hold by itself. No later one will come. */
+  readonly earlyExits?: readonly HistoryEvent[];
 }
 
 const pauseUntil = (moment: Nanos, { clock, signal }: TriggerContext): Promise<void> =>
@@ -94,8 +96,12 @@ export const waitFor = async (trigger: Trigger, limit: Millis, context: TriggerC
     case 'chance':
       await pauseUntil(clock.now() + nanos(draw(random, trigger.between)), context);
       return undefined;
-    case 'event':
-      return watch.next(nth(trigger.count ?? 1, matching(trigger, context)), limit, signal);
+    case 'event': {
+      const { by, count = 1 } = trigger;
+      const matches = matching(trigger, context);
+      const earlyExit = by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
+      return earlyExit ?? watch.next(nth(count, matches), limit, signal);
+    }
     case 'key':
       await waitForKey(trigger, limit, context);
       return undefined;

@@ -14,6 +14,8 @@ interface ChosenStory {
 /** External servers are one Redis, or several that do not replicate. */
 export const externalTopology = (servers: number): TopologyKind => (servers === 1 ? 'single' : 'independent');
 
+export const OWN_SERVERS_HINT = "Name your own lock and its servers: --server 'COMMAND' --server 'COMMAND' -- python worker.py.";
+
 const serversOf = (lock: LockDefinition): string => lock.topologies.map(topologyInWords).join(' or ');
 const subjectOf = ({ stories }: Scenario): string => list(Object.keys(stories).map(topologyInWords));
 
@@ -26,7 +28,7 @@ export const chooseStory = (scenario: Scenario, lock: LockDefinition, externalSe
   if (story) return { topology, story };
   const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
   throw new UsageError(`the lock ${lock.name} is for ${serversOf(lock)}, and ${name} is about ${subjectOf(scenario)}`, {
-    hint: `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`,
+    hint: fitting.length === 0 ? OWN_SERVERS_HINT : `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`,
   });
 };
 

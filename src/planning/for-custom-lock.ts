@@ -3,11 +3,13 @@ import { type CustomLock, hasHiddenLease, PREFLIGHT_TTL } from '../model/custom-
 import { UsageError } from '../model/errors.ts';
 import { type Expectation, holds } from '../model/expectation.ts';
 import { duration } from '../model/phrases.ts';
-import { DEFAULT_LIMIT, isLongWork, type Role, type Step, type Story, type Trigger, type Workload } from '../model/scenario.ts';
+import { DEFAULT_LIMIT, faultsOf, isLongWork, type Role, type Step, type Story, type Trigger, type Workload } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 import { ARRANGEMENTS, can } from '../model/topology.ts';
 import { clientsOf } from '../servers/kinds.ts';
+import { READINESS_LIMIT } from '../servers/other/readiness.ts';
 import { forWork } from './for-work.ts';
+import { withTurns } from './in-turn.ts';
 import { mayRenew, onceRenewed } from './once-renewed.ts';
 import { expectsOverrun, isExtended } from './story-demands.ts';
 import { outlasting } from './work-time.ts';
@@ -78,6 +80,13 @@ const withRefusals = (story: Story): Story => {
   return { ...story, steps };
 };
 
+/** A server of an unknown kind counts as restarted when it answers a knock, and may serve its clients only later. */
+const withTimeToGetReady = (story: Story): Story => {
+  const { recovery } = story;
+  const restarts = !recovery.unhealed && faultsOf(story).some(({ kind }) => kind === 'kill' || kind === 'pause');
+  return restarts ? { ...story, recovery: { ...recovery, within: recovery.within + READINESS_LIMIT } } : story;
+};
+
 /** Servers that count in seconds round down: a lease of one second would read as zero. */
 const LEAST_STEPS = 3;
 
@@ -103,17 +112,20 @@ type Adapter = (story: Story) => Story;
  * @throws UsageError if the lease is too short to be observed
  */
 export const forCustomLock = (story: Story, customLock: CustomLock, requested: Millis | undefined, name: string): Story => {
-  const { work, delay = 0, renews, ownTtl, extends: isExtendable } = customLock.traits;
+  const { work, delay = 0, renews, ownTtl, serverNames = [], extends: isExtendable } = customLock.traits;
   const lease = leaseOf(story, customLock, requested);
+  const isSeen = can(customLock.on, 'protocol');
   const adapters: readonly (Adapter | false)[] = [
     (renews === true || !isExtendable) && withoutExtensions,
     (one) => withLease(one, lease, delay),
     (one) => withLateAnswers(name, one),
     ownTtl !== null && untilNextHolder,
     work !== undefined && ((one) => forWork(one, work)),
-    work === undefined && !renews && !isExtended(story) && ((one) => withinLease(one, can(customLock.on, 'protocol') ? 0.9 : 0.45)),
+    work === undefined && !renews && !isExtended(story) && (isSeen || ownTtl !== null) && ((one) => withinLease(one, isSeen ? 0.9 : 0.45)),
     mayRenew(story, customLock) && ((one) => onceRenewed(name, one)),
     withRefusals,
+    !isSeen && withTimeToGetReady,
+    (one) => withTurns(one, serverNames),
   ];
   const adapted = adapters.reduce<Story>((one, adapt) => (adapt ? adapt(one) : one), story);
   const { expectOf: _, options: __, ...rest } = adapted;

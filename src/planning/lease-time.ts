@@ -55,5 +55,8 @@ export const longLeaseInWords = (plans: readonly PlannedRun[]): string | undefin
   const { lock, story } = first.plan;
   const names = list(long.map(({ plan, time }) => `${plan.scenario.name} (up to ${duration(time)})`));
   const lease = duration(story.workload.ttl);
-  return `The lease of ${lock.name} lasts ${lease}, and these scenarios wait for its end: ${names}. To save time, take the lease from LOCK_TTL_MS.`;
+  const { askedTtl = 0 } = lock.customLock?.traits ?? {};
+  // A learnt lease is somewhat longer than the one that was asked for.
+  const remedy = story.workload.ttl < 1.5 * askedTtl ? 'ask for a shorter one with --ttl' : 'take the lease from LOCK_TTL_MS';
+  return `The lease of ${lock.name} lasts ${lease}, and these scenarios wait for its end: ${names}. To save time, ${remedy}.`;
 };

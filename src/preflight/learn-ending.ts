@@ -7,9 +7,11 @@ import { UsageError } from '../model/errors.ts';
 import type { HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import { duration } from '../model/phrases.ts';
-import type { Workload } from '../model/scenario.ts';
+import { faultsOf, isLongWork, type Story, type Workload } from '../model/scenario.ts';
 import { type Millis, millis, type Nanos } from '../model/time.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
+import { READINESS_LIMIT } from '../servers/other/readiness.ts';
+import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
 import { checkLinksAreUsed, endHold, firstEnter, holdAgain, reportedTraits } from './preflight.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks } from './second-copy.ts';
@@ -17,12 +19,14 @@ import { checkSecondCopyAsks } from './second-copy.ts';
 export interface EndingOptions extends PreflightOptions {
   /** The lease to ask for. */
   readonly ttl: Millis | undefined;
-  /** Whether a scenario depends on when the lock ends. */
-  readonly needsEnding: boolean;
+  /** The stories that will be run, if they fit. Undefined if they are not known yet. */
+  readonly stories: readonly Story[] | undefined;
 }
 
 /** Short, to save time in the preflight and in every run. But what is left of it when a holder is killed must be longer than `AT_ONCE`. */
 const SHORTEST_TTL: Millis = 4_000;
+/** After this time the user is told what the preflight waits for. */
+const SILENT_WAIT: Millis = 5_000;
 const HOLD_LIMIT: Millis = 300_000;
 /** A program that does not wait for a line ends its hold within this time. */
 const UNGATED_HOLD: Millis = 200;
@@ -44,18 +48,42 @@ const STAYS: Ending = { ownTtl: null };
 /** Leases are round numbers. */
 const roundedUp = (time: Millis): Millis => Math.ceil(time / 100) * 100;
 
+/** Whether a story depends on when the lock ends without its holder. */
+const dependsOnEnding = (story: Story): boolean => isLongWork(story) || faultsOf(story).some(({ kind }) => kind !== 'latency');
+
+/** All runs get the lease of the preflight. Where servers take turns, it must outlast a failover. */
+const defaultLease = ({ stories = [], deployment: { usersServers } }: EndingOptions): Millis => {
+  const takesTurns = usersServers?.kind !== 'external' && serverNamesOf(usersServers).length > 1;
+  return Math.max(SHORTEST_TTL, ...stories.flatMap(({ inTurn, workload }) => (takesTurns && inTurn ? workload.ttl : [])));
+};
+
+/** Waits for the first hold on servers that have just started. Until they are ready, the program may wait, be refused, or end. */
+const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: string) => void): Promise<void> => {
+  const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
+  if (await bed.next(isEnter, SILENT_WAIT)) return;
+  const lastLine = bed.lastLineOf(FIRST_COPY);
+  say(
+    `${name} has not got its lock yet. Its servers get ${duration(READINESS_LIMIT)} to become ready.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
+  );
+  await bed.next(isEnter, READINESS_LIMIT - SILENT_WAIT);
+};
+
 export const preflightUnseen = async (source: Source, options: EndingOptions): Promise<CustomLock> => {
   const name = sourceInWords(source);
-  const { ttl = SHORTEST_TTL, needsEnding, say } = options;
+  const { ttl = defaultLease(options), stories, say } = options;
+  const { usersServers } = options.deployment;
+  const needsEnding = stories?.some(dependsOnEnding) ?? true;
   const askedTtl = needsEnding ? Math.max(ttl, SHORTEST_TTL) : ttl;
   if (askedTtl > ttl) say(`--ttl ${ttl} is too short to find out when the lock of ${name} ends: it is asked for ${duration(askedTtl)}.`);
+  if (options.ttl === undefined && ttl > SHORTEST_TTL)
+    say(`${name} is asked for a lease of ${duration(ttl)}, which outlasts a failover. --ttl sets another.`);
   const workload: Workload = { contenders: 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [20, 60] };
   await using bed = await PreflightBed.open(options);
   await bed.prepare(source, 'other', workload);
   const { contenders } = bed;
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   contenders.go();
-  const startedAt = bed.now;
+  if (usersServers?.kind !== 'external') await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
   const enter = await firstEnter(bed, name);
   await checkLinksAreUsed(bed, name, say);
   if (processOf(enter.writer) !== enter.writer)
@@ -66,28 +94,19 @@ export const preflightUnseen = async (source: Source, options: EndingOptions): P
   const reported = await reportedTraits(contenders, name);
   const { word } = reported;
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
-  const intrusionLimit = Math.min(askedTtl / 2, INTRUSION_LIMIT + 2 * millis(enter.at - startedAt));
-  const longestLease = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
-  const ending = needsEnding ? await learnEnding(bed, name, word, { intrusionLimit, longestLease, say }) : STAYS;
+  const ending = needsEnding ? await learnEnding(bed, name, word, { askedTtl, say }) : STAYS;
   // The name in LOCK_KEY changes with each run.
   const key = word === bed.lockName ? word : '';
-  return { source, on: 'other', traits: { ...reported, key, askedTtl, ...ending, sameValue: false, fenced } };
+  const servers = { serverNames: serverNamesOf(usersServers), ...(sharesLinks(usersServers) && { sharesLinks: true as const }) };
+  return { source, on: 'other', traits: { ...reported, ...servers, key, askedTtl, ...ending, sameValue: false, fenced } };
 };
 
 interface LearnOptions {
-  /** A lock that keeps nobody out lets the second copy in within this time. */
-  readonly intrusionLimit: Millis;
-  /** A lock that is not free this long after its holder was killed stays taken. */
-  readonly longestLease: Millis;
+  readonly askedTtl: Millis;
   readonly say: (line: string) => void;
 }
 
-const learnEnding = async (
-  bed: PreflightBed,
-  name: string,
-  word: string,
-  { intrusionLimit, longestLease, say }: LearnOptions,
-): Promise<Ending> => {
+const learnEnding = async (bed: PreflightBed, name: string, word: string, { askedTtl, say }: LearnOptions): Promise<Ending> => {
   const { contenders } = bed;
   /** When this copy enters; undefined if it does not within the limit. */
   const entryOf = async (copy: string, limit: Millis): Promise<Nanos | undefined> => {
@@ -99,8 +118,17 @@ const learnEnding = async (
   bed.startSecondCopy();
   await checkSecondCopyAsks(bed, name, word);
   await contenders.gate(SECOND_COPY, 'exit', 'closed', HOLD_LIMIT);
+  // A lock that is not free after this time stays taken.
+  const longestLease = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
+  const askedAt = bed.now;
   await holdAgain(bed);
-  const enteredAt = bed.events.findLast(({ type }) => type === 'enter')?.at ?? bed.now;
+  const enteredAt = await entryOf(FIRST_COPY, longestLease);
+  if (enteredAt === undefined)
+    throw new UsageError(`${name} did not get its lock again within ${duration(longestLease)} after its first hold`, {
+      hint: 'Does it release the lock?',
+    });
+  // A lock that keeps nobody out lets the second copy in within this time.
+  const intrusionLimit = Math.min(askedTtl / 2, INTRUSION_LIMIT + 2 * millis(enteredAt - askedAt));
   bed.mark();
   await contenders.gate(SECOND_COPY, 'acquire', 'open');
   if ((await entryOf(SECOND_COPY, intrusionLimit)) !== undefined) {
@@ -123,7 +151,9 @@ const learnEnding = async (
   bed.mark();
   void contenders.restart(FIRST_COPY);
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
-  const duringWorkAt = await entryOf(FIRST_COPY, INTRUSION_LIMIT + 1.3 * afterDeath);
+  // The first copy may take longer than a lease to start, and that is no renewal.
+  await bed.nextWhileActive(FIRST_COPY, ({ writer, type }) => writer === FIRST_COPY && type === 'invoke');
+  const duringWorkAt = await entryOf(FIRST_COPY, intrusionLimit + Math.max(0, 1.3 * afterDeath - millis(bed.now - secondAt)));
   if (duringWorkAt !== undefined) {
     const ownTtl = roundedUp(Math.max(afterDeath, millis(duringWorkAt - secondAt)));
     say(`The lock of ${name} ends within ${duration(ownTtl)}, and its holder does not renew it.`);

@@ -60,6 +60,7 @@ export class PreflightBed implements AsyncDisposable {
   #variables: LinkedVariables | undefined;
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
+  #restartsPrograms = false;
   readonly events: HistoryEvent[] = [];
 
   private constructor(runtime: Runtime, options: PreflightOptions) {
@@ -120,7 +121,7 @@ export class PreflightBed implements AsyncDisposable {
       environment: environmentOfPrograms(environment),
       logs: this.#folder,
       clockSteps: false,
-      mayEnd: (asking) => asking && this.#wasAcquired,
+      mayEnd: (asking) => this.#restartsPrograms || (asking && this.#wasAcquired),
     });
     this.#testbed = testbed;
     const { cluster } = testbed;
@@ -142,6 +143,14 @@ export class PreflightBed implements AsyncDisposable {
       variables: this.#variables,
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
       ...(isConfined && { serversFor: confinedServersFor }),
+    });
+  }
+
+  /** During `work`, a program that ends is started again. */
+  async restartingPrograms(work: () => Promise<void>): Promise<void> {
+    this.#restartsPrograms = true;
+    await work().finally(() => {
+      this.#restartsPrograms = false;
     });
   }
 

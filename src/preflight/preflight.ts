@@ -88,7 +88,7 @@ export const checkLinksAreUsed = async (
   const node = servers.reachedDirectly(connections?.get(FIRST_COPY));
   if (node === undefined) return;
   throw new UsageError(`${name} is connected to ${node}, but not by the address that it was given: no fault would reach it`, {
-    hint: 'Let its client use only the addresses in its environment. Some clients ask servers for the addresses of others.',
+    hint: 'Let its client use only the addresses in its environment. Some clients ask servers for the addresses of others: with --server, let each server announce {announce}.',
   });
 };
 

@@ -30,6 +30,8 @@ const manners = z.object({
   key: z.string(),
   ownTtl: z.number().positive().nullable().optional(),
   askedTtl: z.number().positive().optional(),
+  serverNames: z.array(z.string()).optional(),
+  sharesLinks: z.literal(true).optional(),
   renews: z.literal(true).optional(),
   staysWhenFree: z.literal(true).optional(),
   sameValue: z.boolean(),

@@ -21,6 +21,8 @@ export const SCENARIO_NAMES = [
   'delayed-release',
   'even-quorum',
   'event-loop-block',
+  'each-in-turn',
+  'last-one-standing',
   'failover',
   'failover-min-replicas',
   'failover-min-replicas-lag',

@@ -1,5 +1,5 @@
 /** The servers that the user brings, which take the places of our independent ones. */
-import type { ServerCommand } from '../servers/other/server-command.ts';
+import { announcesLink, type ServerCommand } from '../servers/other/server-command.ts';
 import type { ExternalServer } from '../servers/redis/external/external-server.ts';
 
 export type UsersServers =
@@ -17,3 +17,8 @@ export const serverNamesOf = (usersServers: UsersServers | undefined): readonly 
   usersServers?.kind === 'external'
     ? usersServers.servers.flatMap(({ other }) => other?.name ?? [])
     : (usersServers?.servers.map(({ name }) => name) ?? []);
+
+/** Whether the servers send all contenders to the same links. */
+export const sharesLinks = (usersServers: UsersServers | undefined): boolean =>
+  usersServers?.kind === 'commands' &&
+  [...usersServers.servers.map(({ command }) => command), usersServers.setup ?? ''].some(announcesLink);

@@ -7,6 +7,7 @@ import type { Facts, Holder, Intruder, KeyTheft } from './facts.ts';
 import { keyLossesInWords, keyLossOf } from './key-loss.ts';
 import { tooFewNodes } from './minority-grant.ts';
 import { primaryReplaced } from './primary-replaced.ts';
+import { lostInKill, unseenOverrun } from './unseen-lock.ts';
 import { workCause } from './work-cause.ts';
 
 /** A pause that ended this shortly before the end of the lease still explains an overrun. */
@@ -164,6 +165,7 @@ const outstayed = ({ grant }: Holder, leaseEnd: Nanos, facts: Facts): string => 
   if (hold?.lossReported && hold.endAt > leaseEnd) return `${contender} was told ${facts.at(hold.endAt)} that it had lost the lock.`;
   if (facts.hiddenTtl !== undefined && hold)
     return `It was asked for a lease of ${duration(facts.hiddenTtl)}, the work took ${duration(millis(hold.endAt - hold.enterAt))}, and nothing renewed it.`;
+  if (facts.isUnseen) return unseenOverrun(grant, leaseEnd, facts);
   if (!Number.isFinite(firstLeaseEnd)) return `${contender} stayed inside after its key had gone.`;
   if (hold?.end !== 'exit' || facts.wasHit(contender, leaseEnd)) return `${contender} stayed inside after its lease had ended.`;
   const renewed = extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < leaseEnd);
@@ -230,14 +232,8 @@ const splitBrain = (earlier: Holder, later: Holder, facts: Facts): string[] => {
 };
 
 const cannotTell = (earlier: Holder, later: Holder, facts: Facts): string[] => {
-  const restart = facts.isUnseen
-    ? facts.faults.find(({ kind, healAt }) => kind === 'kill' && healAt > earlier.grant.okAt && healAt < later.grant.okAt)
-    : undefined;
-  if (restart)
-    return [
-      `${list(restart.nodes)} went down ${facts.at(restart.injectAt)}, and came back without the lock of ${earlier.grant.contender}.`,
-      gotItToo(later, facts),
-    ];
+  const lost = lostInKill(earlier.grant, later.grant, facts);
+  if (lost.length > 0) return [...lost, gotItToo(later, facts)];
   const nowhere = keyNowhere([earlier, later], facts);
   const why =
     nowhere === undefined

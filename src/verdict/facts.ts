@@ -84,14 +84,18 @@ export class Facts {
   /** The scenario makes holders work for longer than their lease. */
   longWork = false;
   hiddenTtl: Millis | undefined;
+  /** How long the lock lasts at most without a sign of its holder, where its grants have no known end. */
+  session: Millis | undefined;
   readonly survivedFaults = new SurvivedFaults();
   /** The first holder that left after a fault because the lock reported its loss. */
   leftInTime: Hold | undefined;
   readonly deadWaiters = new DeadWaiters();
   readonly #faults = new FaultSpans();
   readonly promotions: EventOf<'milestone'>[] = [];
-  /** Set if the lock refused every acquire while a fault could have lost its keys. */
-  refused: EventOf<'milestone'> | undefined;
+  /** Each time that the lock refused every acquire while a fault could have lost its keys. */
+  readonly refusals: EventOf<'milestone'>[] = [];
+  /** Steps whose fault began during a hold. */
+  readonly stepsWithHolder = new Set<string>();
   readonly observations = new RecentWindow<EventOf<'observed'>>(WINDOW);
   readonly gaps = new RecentWindow<EventOf<'gap'>>(WINDOW);
   /** Moments at which the test began to keep a holder in the critical section. */
@@ -117,6 +121,7 @@ export class Facts {
       this.work = begin.work ?? false;
       this.isUnseen = begin.unseen ?? false;
       this.longWork = begin.longWork ?? false;
+      this.session = begin.session;
       this.hiddenTtl = begin.hiddenTtl;
       this.isReplicatedQuorum = isReplicatedQuorum(begin);
       if (this.isReplicatedQuorum) this.survivedFaults.quorumNodes = begin.nodes;
@@ -150,13 +155,14 @@ export class Facts {
     'info acquire': (event) => this.survivedFaults.failed(event),
     'ok release': (event, _, holds) => this.#releases(event, holds),
     'info release': (event, _, holds) => this.#suspect(event, 'tried to release the lock', holds),
-    fault: (event, line) => {
+    fault: (event, line, holds) => {
+      if (event.phase === 'inject' && holds.unfinished().holds.length > 0) this.stepsWithHolder.add(event.step);
       const fault = this.#faults.see(event, line);
       if (fault && event.phase === 'proved') this.survivedFaults.hit(fault);
     },
     milestone: (event) => {
       if (event.what === 'promoted') this.promotions.push(event);
-      if (event.what === 'refused') this.refused = event;
+      if (event.what === 'refused') this.refusals.push(event);
     },
     observed: (event) => {
       this.observations.add(event);

@@ -9,6 +9,7 @@ import type { Facts } from './facts.ts';
 import type { Judgement } from './judge.ts';
 import { lossCause } from './loss-cause.ts';
 import { hitInWords, type SurvivedFault } from './survived-faults.ts';
+import { survivedKills } from './unseen-lock.ts';
 
 const FINDINGS_SHOWN = 3;
 
@@ -121,11 +122,14 @@ const passInWords = (checks: readonly CheckResult[], overlaps: readonly Finding[
   const { survived } = facts.survivedFaults;
   const { longest: blocked } = facts.deadWaiters;
   const { leftInTime } = facts;
+  const kills = survivedKills(facts);
+  const refusal = kills.length > 0 ? undefined : facts.refusals.at(-1);
   return [
     `${plural(grants, 'grant')}, and never two inside at once. Others asked for the lock ${plural(contended, 'time')} while somebody was inside.`,
     ...(survived && survived.attempts > 0 ? survivedInWords(survived, facts) : []),
-    ...(facts.refused ? refusedInWords(facts.refused, facts) : []),
+    ...(refusal ? refusedInWords(refusal, facts) : []),
     ...(leftInTime ? [`${leftInTime.contender} was told that it may have lost the lock, and left ${facts.at(leftInTime.endAt)}.`] : []),
+    ...kills,
     ...(blocked ? blockedInWords(blocked, facts) : []),
   ];
 };

@@ -20,6 +20,9 @@ afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
 });
 
+/** The others need a custom lock: see tests/other-servers. */
+const withLocks = SCENARIOS.filter(({ locks }) => locks.length > 0);
+
 const caught = new Set<string>();
 const isNew = ({ stories }: Scenario, lock: string): boolean => {
   const on = LOCKS.find(({ name }) => name === lock)?.topologies.find((kind) => stories[kind]);
@@ -29,7 +32,7 @@ const isNew = ({ stories }: Scenario, lock: string): boolean => {
 };
 
 describe('every scenario comes out as it states', () => {
-  const others = SCENARIOS.filter((scenario) => !isTimed(scenario));
+  const others = withLocks.filter((scenario) => !isTimed(scenario));
   const locks = others.map((scenario): [string, string[]] => {
     const broken = (scenario.broken ?? []).map(({ lock }) => lock).filter((lock) => isNew(scenario, lock));
     return [scenario.name, [...scenario.locks, ...broken]];
@@ -48,5 +51,5 @@ describe.runIf(MODES.includes('docker'))('some of them in Docker', () => {
 });
 
 it('each names a lock that is known to be broken, and must be caught', () => {
-  expect(SCENARIOS.filter(({ broken = [] }) => broken.length === 0).map(({ name }) => name)).toEqual([]);
+  expect(withLocks.filter(({ broken = [] }) => broken.length === 0).map(({ name }) => name)).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { lookForProgram } from '../../infra/programs.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { faultsOf, isLongWork, type Scenario, type Story } from '../../model/scenario.ts';
+import type { Scenario } from '../../model/scenario.ts';
 import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../model/topology.ts';
 import { externalTopology } from '../../planning/choose-story.ts';
 import { customLockDefinition } from '../../planning/custom-lock-definition.ts';
@@ -88,9 +88,6 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   );
 };
 
-/** Whether a story depends on when the lock ends without its holder. */
-const needsEnding = (story: Story): boolean => isLongWork(story) || faultsOf(story).some(({ kind }) => kind !== 'latency');
-
 const loadUnseenLock = async (
   source: Source,
   { composeFile, env: environment = {}, publishAddress, ttl, infra }: RunFlags,
@@ -108,7 +105,7 @@ const loadUnseenLock = async (
     say,
     signal,
     ttl,
-    needsEnding: scenarios?.some(({ stories: { other } }) => other && needsEnding(other)) ?? true,
+    stories: scenarios?.flatMap(({ stories }) => stories.other ?? []),
   };
   return customLockDefinition(await preflightUnseen(source, options));
 };

@@ -5,6 +5,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { OWN_SERVERS_HINT } from '../../planning/choose-story.ts';
 import { findByName } from '../../planning/find-by-name.ts';
 import { type Overrides, planRun } from '../../planning/plan-run.ts';
 import type { SkippedRun } from '../../report/report.ts';
@@ -36,6 +37,8 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   const concerns = (scenario: Scenario): boolean =>
     !all || !customLock || !scenarios.includes(scenario) || customLock.topologies.some((kind) => scenario.stories[kind]);
   const concerned = chosen.filter(concerns);
+  const [lockless] = all || customLock || flags.lock ? [] : concerned.filter((scenario) => locksOf(scenario).length === 0);
+  if (lockless) throw new UsageError(`${lockless.name} has no built-in lock`, { hint: OWN_SERVERS_HINT });
   // A name that does not exist is a mistake, and no lock that does not fit.
   if (!customLock) for (const name of flags.lock ?? concerned.flatMap(lockNamesIn)) findByName('lock', name, LOCKS);
   const isMatrix = all || chosen.length > 1 || (flags.lock ?? []).length > 1;

@@ -5,7 +5,7 @@ import type { Rule } from './objection.ts';
 
 export const safeOnExternalServers: Rule = ({ story, topology, externalServers }) => {
   if (externalServers === undefined) return undefined;
-  const not = `not with ${topology === 'other' ? '--server' : '--infra external'}`;
+  const not = topology === 'other' ? 'not on servers that run already' : 'not with --infra external';
   const { independent: _, ...settings } = story.servers ?? {};
   if (Object.keys(settings).length > 0) return { why: `changes settings of the servers: ${not}` };
   const fault = faultsOf(story).find((one) => {

@@ -10,8 +10,16 @@ import { safeOnExternalServers } from './external-servers.ts';
 import { suitableForLock } from './lock.ts';
 import type { Candidate, Rule } from './objection.ts';
 import { possibleWithServerCount } from './server-count.ts';
+import { possibleOnUsersServers } from './users-servers.ts';
 
-const RULES: readonly Rule[] = [safeOnExternalServers, possibleWithServerCount, suitableForCustomLock, suitableForLock, supportedByServers];
+const RULES: readonly Rule[] = [
+  safeOnExternalServers,
+  possibleWithServerCount,
+  possibleOnUsersServers,
+  suitableForCustomLock,
+  suitableForLock,
+  supportedByServers,
+];
 
 /** @throws UsageError with the first objection */
 export const checkFit = (scenario: string, candidate: Candidate): void => {

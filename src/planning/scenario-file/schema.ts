@@ -181,6 +181,10 @@ const formOf = ({ fault, lock }: OpenForms) => {
       options: lockOptions.optional().describe('Options of the lock, where it knows them.'),
       workload: workload.prefault({}).describe('What the contenders do.'),
       steps: z.array(step).default([]).describe('What happens, and when.'),
+      inTurn: z
+        .literal(true)
+        .optional()
+        .describe('Repeats the steps for each server of your own. In `nodes` it is "this server", and the rest are "the others".'),
       random: z
         .strictObject({
           faults: z.array(fault).min(1),
@@ -211,11 +215,7 @@ const formOf = ({ fault, lock }: OpenForms) => {
     sentence: z.string().default('A scenario of your own.').describe('What happens, in one sentence.'),
     story: z.string().default('').describe('What happens, in a few sentences.'),
     sources: names.default([]).describe('Addresses of papers, articles or issues.'),
-    locks: z
-      .array(lock)
-      .min(1)
-      .optional()
-      .describe('The locks to run where the command names none. Default: one for each kind of servers.'),
+    locks: z.array(lock).optional().describe('The locks to run where the command names none. Default: one for each kind of servers.'),
     stories: z.strictObject(stories).describe('What happens on each kind of servers.'),
     expect: z.partialRecord(lock, expectation).optional().describe("For locks by name, where it differs from the story's."),
     broken: z

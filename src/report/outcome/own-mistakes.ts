@@ -13,6 +13,8 @@ export const failsForEveryLockOfItsKind = ({ lock, mistakes }: RunResult): boole
 /** `What no lock on one Redis survives`. PostgreSQL has two kinds of lock, and they survive different faults. */
 export const commonFailuresInWords = (runs: readonly Pick<RunResult, 'topology'>[]): string => {
   const all = new Set(runs.map(({ topology }) => topology));
+  // There is no built-in lock to compare with.
+  if (all.has('other')) return 'Where locks of this kind usually fail';
   const kinds = [...all].filter((topology) => !topology.endsWith('-single') || !all.has(topology.replace('-single', '')));
   const lock = kinds.some((topology) => topology.startsWith('postgresql')) ? 'lock of this kind' : 'lock';
   return `What no ${lock} on ${list(kinds.map(topologyInWords))} survives`;
@@ -25,6 +27,8 @@ interface AdviceRule {
   readonly afterFault?: string;
   /** The advice if several servers vote. */
   readonly ofVotes?: string;
+  /** The advice on servers whose protocol is not known. */
+  readonly onOthers?: Partial<Pick<AdviceRule, 'change' | 'afterFault'>>;
 }
 
 const BY_MAJORITY = 'take the lock, or its renewal, for granted when most of the servers have said yes, and only then.';
@@ -57,6 +61,12 @@ const ADVICE_RULES: readonly AdviceRule[] = [
       'look for the lock and take it in one request, go in only if its answer says that it is yours, and give each holder a value of its own.',
     ofVotes: BY_MAJORITY,
     afterFault: 'take the lock for yours only when most of the servers have it, or the replicas that may take over.',
+    onOthers: {
+      change:
+        'look for the lock and take it in one request, and go in only if that succeeds. If you do so already, the server does not make that request atomic.',
+      afterFault:
+        'go in only when the lock is on disk, or on a majority of the servers (MongoDB: w=majority). Stop the work when a renewal fails.',
+    },
   },
   { mistake: /^ledger$/, change: 'read the data when you have the lock, and write it before you give the lock back.' },
   {
@@ -90,10 +100,11 @@ export const adviceFor = ({ mistakes = [], checks, topology }: RunResult): Advic
   const overlap = decisiveOverlap(checks);
   // Results of older versions have only `faults`.
   const { injected, faults } = checks.find(({ name }) => name === 'coverage')?.values ?? {};
+  const advice = { ...rule, ...(topology === 'other' && rule.onOthers) };
   const change =
     (topology === 'independent' && rule.ofVotes) ||
-    (Number(injected ?? faults ?? 0) > 0 && !found?.withoutFault && rule.afterFault) ||
-    rule.change;
+    (Number(injected ?? faults ?? 0) > 0 && !found?.withoutFault && advice.afterFault) ||
+    advice.change;
   const isWithoutFault = counting.length > 0 && counting.every(({ withoutFault }) => withoutFault);
   return {
     change: `${isWithoutFault ? 'No fault excuses this: the lock, or the program around it, is wrong. ' : ''}To change: ${change}`,

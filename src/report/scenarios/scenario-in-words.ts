@@ -59,14 +59,18 @@ export const recoveryInWords = ({ recovery: { grants, within, unhealed }, steps,
 
 /** The settings of a story, each with a name. */
 export const settingInWords = ({
-  story: { servers, options, workload },
+  story: { servers, options, workload, inTurn },
   losesAll,
 }: DistinctStory): readonly (readonly [name: string, words: string])[] => [
   ['Workload', workloadInWords(workload)],
   ...(servers ? [['Servers', serversInWords(servers)] as const] : []),
+  ...(inTurn ? [['Turns', 'the steps are repeated for each server'] as const] : []),
   ...(losesAll ? [['Disk', 'Redis keeps nothing on it, so one that was killed comes back empty'] as const] : []),
   ...(options ? [['Options', `${settings(options)}, of locks that know them`] as const] : []),
 ];
+
+/** The locks that run where none is named. */
+export const locksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';
 
 /** One line for each step. Random faults share a line. */
 export const stepsInWords = ({ steps, random }: Story): string[] => [...steps.map(stepInWords), ...(random ? [randomInWords(random)] : [])];

@@ -5,6 +5,7 @@ import {
   distinctStories,
   expectations,
   expectedInWords,
+  locksInWords,
   recoveryInWords,
   settingInWords,
   stepsInWords,
@@ -22,12 +23,10 @@ const table = (headings: readonly string[], rows: readonly (readonly string[])[]
 const overview = (scenarios: readonly Scenario[]): string[] =>
   table(
     ['scenario', 'what happens', 'locks', 'must be caught'],
-    scenarios.map(({ name, sentence, locks, broken = [] }) => [
-      `[${name}](#${name})`,
-      sentence,
-      locks.join(', '),
-      broken.map(({ lock }) => lock).join(', '),
-    ]),
+    scenarios.map((scenario) => {
+      const { name, sentence, broken = [] } = scenario;
+      return [`[${name}](#${name})`, sentence, locksInWords(scenario), broken.map(({ lock }) => lock).join(', ')];
+    }),
   );
 
 const storySection = (distinct: DistinctStory): string[] => {

@@ -5,8 +5,24 @@ import { abortedAfter } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 
+export interface KnockStyle {
+  /** The server speaks first, and its greeting is awaited. */
+  readonly greets: boolean;
+  readonly request: Buffer;
+}
+
 /** Servers that speak first talk in lines or packets, and close the connection at once if the first letter is none that they know. */
-const REQUEST = { greeting: 'PING\r\n', silent: 'GET / HTTP/1.0\r\n\r\n' };
+export const AFTER_GREETING: KnockStyle = { greets: true, request: Buffer.from('PING\r\n') };
+
+/** An OP_MSG with `{ hello: 1, $db: "admin" }`: header, flags and section kind, BSON document. */
+const MONGODB_HELLO = ['340000000100000000000000dd070000', '0000000000', '1f0000001068656c6c6f000100000002246462000600000061646d696e0000'];
+
+/** In the order in which they are tried. Nearly every server answers HTTP somehow, but MongoDB 8.3 closes the connection without a byte. */
+export const WITHOUT_GREETING: readonly KnockStyle[] = [
+  { greets: false, request: Buffer.from('GET / HTTP/1.0\r\n\r\n') },
+  { greets: false, request: Buffer.from(MONGODB_HELLO.join(''), 'hex') },
+];
+
 /** A server that speaks first does so within this time. */
 const GREETING_LIMIT: Millis = 300;
 
@@ -14,21 +30,21 @@ export class Knock implements Disposable {
   readonly #socket: Socket;
   readonly #greets: boolean;
   /** What remains to be sent. */
-  #request: string;
+  #request: Buffer;
 
-  private constructor(socket: Socket, greets: boolean) {
+  private constructor(socket: Socket, { greets, request }: KnockStyle) {
     this.#socket = socket;
     this.#greets = greets;
-    this.#request = REQUEST[greets ? 'greeting' : 'silent'];
+    this.#request = request;
     socket.on('error', () => {}); // every wait gets the error as well
   }
 
-  /** Connects. `greets`: the server speaks first, and its greeting is awaited. @throws the error of the connection, or the signal's reason */
-  static async open({ host, port }: Address, greets: boolean, signal: AbortSignal): Promise<Knock> {
+  /** Connects. @throws the error of the connection, or the signal's reason */
+  static async open({ host, port }: Address, style: KnockStyle, signal: AbortSignal): Promise<Knock> {
     const socket = connect({ host, port });
-    const knock = new Knock(socket, greets);
+    const knock = new Knock(socket, style);
     try {
-      await once(socket, greets ? 'data' : 'connect', { signal });
+      await once(socket, style.greets ? 'data' : 'connect', { signal });
       return knock;
     } catch (error) {
       knock[Symbol.dispose]();
@@ -40,10 +56,10 @@ export class Knock implements Disposable {
     return !this.#socket.destroyed;
   }
 
-  /** Sends the first letter. A link that goes down lets only those connections stand that have sent something. */
+  /** Sends the first byte. A link that goes down lets only those connections stand that have sent something. */
   begin(): void {
-    this.#socket.write(this.#request.slice(0, 1));
-    this.#request = this.#request.slice(1);
+    this.#socket.write(this.#request.subarray(0, 1));
+    this.#request = this.#request.subarray(1);
   }
 
   /**
@@ -71,21 +87,27 @@ export class Knock implements Disposable {
   }
 }
 
-/** Whether the server answers a new connection within the limit. */
-export const isAnswered = async (address: Address, greets: boolean, limit: Millis, signal?: AbortSignal): Promise<boolean> => {
+/** The first of these styles that the server answers within the limit, each on a new connection. */
+export const answeredStyle = async (
+  address: Address,
+  styles: readonly KnockStyle[],
+  limit: Millis,
+  signal?: AbortSignal,
+): Promise<KnockStyle | undefined> => {
   const late = abortedAfter(limit, signal);
-  try {
-    using knock = await Knock.open(address, greets, late);
-    return await knock.isAnswered(late);
-  } catch {
-    return false;
+  for (const style of styles) {
+    using knock = await Knock.open(address, style, late).catch(() => undefined);
+    if (!knock) break;
+    if (await knock.isAnswered(late)) return style;
+    if (late.aborted) break;
   }
+  return undefined;
 };
 
 /** Whether the server speaks first, as MariaDB and NATS do. */
 export const speaksFirst = async (address: Address): Promise<boolean> => {
   try {
-    using _ = await Knock.open(address, true, abortedAfter(GREETING_LIMIT));
+    using _ = await Knock.open(address, AFTER_GREETING, abortedAfter(GREETING_LIMIT));
     return true;
   } catch {
     return false;

@@ -9,13 +9,15 @@ import type { Address } from '../../model/topology.ts';
 import { deleteData } from '../delete-data.ts';
 import type { ArrivalTest, ClockReading, Connection, Probe, Server, ServerProcess } from '../server.ts';
 import { NOW, untilAnswered } from '../until-answered.ts';
-import { isAnswered, Knock, speaksFirst } from './knock.ts';
+import { AFTER_GREETING, answeredStyle, Knock, type KnockStyle, speaksFirst, WITHOUT_GREETING } from './knock.ts';
 
 const CONNECT_LIMIT: Millis = 2_000;
 
 class KnockedServer implements Connection {
   protected readonly name: string;
   protected readonly address: Address;
+  /** The knock that the server has answered last. It is tried first. */
+  #style: KnockStyle | undefined;
 
   constructor(name: string, address: Address) {
     this.name = name;
@@ -27,8 +29,15 @@ class KnockedServer implements Connection {
     return false;
   }
 
+  protected async styles(): Promise<readonly KnockStyle[]> {
+    const all = (await this.greets()) ? [AFTER_GREETING] : WITHOUT_GREETING;
+    return [...new Set([this.#style ?? [], all].flat())];
+  }
+
   async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
-    return isAnswered(this.address, await this.greets(), limit, signal);
+    const style = await answeredStyle(this.address, await this.styles(), limit, signal);
+    this.#style = style ?? this.#style;
+    return style !== undefined;
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
@@ -93,7 +102,8 @@ export class OtherProbe extends KnockedServer implements Probe {
   }
 
   async prepareArrival(): Promise<ArrivalTest> {
-    const knock = await Knock.open(this.address, await this.greets(), abortedAfter(CONNECT_LIMIT));
+    const [style] = await this.styles();
+    const knock = await Knock.open(this.address, style as KnockStyle, abortedAfter(CONNECT_LIMIT));
     knock.begin();
     this.#prepared = knock;
     return async (limit) => ({ answered: await knock.isAnswered(abortedAfter(limit)) });
