@@ -101,7 +101,7 @@ export const redlockChaos = async (...words: readonly string[]): Promise<Finishe
 
 const OURS = /redlock-chaos-([0-9a-f]{6}|watchdog)|contender\/main/;
 
-/** Processes, temporary folders, containers and networks of any run. */
+/** Processes, temporary folders, containers, networks and volumes of any run. */
 export const leftBehind = async (): Promise<string[]> => {
   const processes = readdirSync('/proc').flatMap((pid) => {
     try {
@@ -116,7 +116,10 @@ export const leftBehind = async (): Promise<string[]> => {
   const docker = await connectEngine();
   const filters = { label: ['redlock-chaos.run'] };
   const [containers, networks] = await Promise.all([docker.listContainers({ all: true, filters }), docker.listNetworks({ filters })]);
+  const { Volumes } = await docker.listVolumes({ filters });
   // Projects of the command only: a benchmark may be running beside.
-  const things = [...containers.map(({ Names }) => Names.join(' ')), ...networks.map(({ Name }) => Name)].filter((name) => OURS.test(name));
+  const things = [...containers.map(({ Names }) => Names.join(' ')), ...[...networks, ...(Volumes ?? [])].map(({ Name }) => Name)].filter(
+    (name) => OURS.test(name),
+  );
   return [...processes, ...folders, ...things];
 };

@@ -26,6 +26,8 @@ export interface RunFlags {
   readonly infra: Infra;
   readonly nodes?: readonly string[];
   readonly server?: readonly string[];
+  /** The user's compose files. */
+  readonly servers?: readonly string[];
   readonly yes?: true;
   readonly setup?: string;
   readonly seed?: string;
@@ -57,6 +59,19 @@ export interface RunFlags {
 /** Where neither the command line nor anything else says otherwise. */
 export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies RunFlags;
 
+/** The options that name servers of the user. A command has one of them at most. */
+export const SERVER_OPTIONS = ['nodes', 'server', 'servers'] as const satisfies readonly (keyof RunFlags)[];
+export type ServerOption = (typeof SERVER_OPTIONS)[number];
+
+/** The option that names servers of any kind, if one is given. */
+export const anyServerOption = (flags: Partial<RunFlags>): ServerOption | undefined =>
+  SERVER_OPTIONS.find((option) => option !== 'nodes' && flags[option]);
+
+const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
+  if (infra === 'auto' || infra === 'docker') return 'docker';
+  throw new UsageError(`--servers starts its services in Docker, and --infra ${infra} does not`, { hint: 'Leave out --infra.' });
+};
+
 /** `--server` names external servers, or commands that start some here. @throws UsageError if others are to be started */
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
   if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
@@ -68,6 +83,7 @@ export const withDefaults = (flags: Partial<RunFlags>): RunFlags => ({
   ...DEFAULTS,
   ...flags,
   ...(flags.server && { infra: infraOfServers(flags) }),
+  ...(flags.servers && { infra: infraOfStack(flags) }),
 });
 
 export const ALL = 'all';

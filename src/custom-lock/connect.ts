@@ -1,4 +1,5 @@
 /** Connects a contender to a custom lock: starts its program, or loads its module. */
+
 import { dirname } from 'node:path';
 import { type CustomLock, type CustomLockAssignment, PREFLIGHT_TTL } from '../model/custom-lock.ts';
 import { pause, within } from '../model/deadline.ts';
@@ -14,6 +15,7 @@ import { READINESS_LIMIT } from '../servers/other/readiness.ts';
 import { AnsweringServer } from './answering-server.ts';
 import { type CustomLockOptions, ObservedCustomLock } from './custom-lock.ts';
 import { EndedError, type LockDriver } from './driver.ts';
+import { commandWithHosts, type Hosts, openHostNames, resolveInThisProcess } from './host-names.ts';
 import { KeyLookup } from './key-lookup.ts';
 import { ModuleDriver } from './module-driver.ts';
 import { OtherHolders } from './other-holders.ts';
@@ -73,7 +75,9 @@ const connect = async (
   const isFirst = contender.incarnation === 1;
   await Promise.all([lookup, linkedLookup].map((one) => one.connected(isFirst ? CONNECT_LIMIT : RECONNECT_LIMIT)));
   const { ttl, contenders } = contender.workload;
+  const { hosts } = await openHostNames(contender.servers.announced ?? [], source, open);
   const driverContext = {
+    hosts,
     addresses,
     environment,
     lockName,
@@ -152,6 +156,7 @@ const acquireOnce = async (driver: LockDriver, name: string): Promise<boolean> =
 
 interface DriverContext {
   readonly addresses: ClientAddresses;
+  readonly hosts?: Hosts;
   readonly environment: Readonly<Record<string, string>>;
   readonly lockName: string;
   /** The program's word for its lock. */
@@ -163,15 +168,16 @@ interface DriverContext {
 
 const startDriver = async (source: CustomLock['source'], contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
   const { name } = contender;
-  const { addresses, lockName, word, workLog, ttl } = context;
+  const { addresses, lockName, word, workLog, ttl, hosts = new Map() } = context;
   const environment = { ...context.environment, ...writeClientFiles(addresses, dirname(contender.history), name) };
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
+    resolveInThisProcess(hosts);
     const { variables: _, files: __, ...moduleAddresses } = addresses;
     return ModuleDriver.connect(source.file, { ...moduleAddresses, ttl, contender: name }, lockName);
   }
   return new ProgramDriver({
-    command: source.command,
+    command: commandWithHosts(hosts, source.command),
     environment: {
       ...environment,
       ...addresses.variables,

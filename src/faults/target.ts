@@ -126,7 +126,8 @@ export const checkNodeSelector = (wanted: NodeSelector, nodes: readonly Pick<Nod
 };
 
 const findEach = async (context: FaultContext, wanted: string): Promise<readonly Node[]> => {
-  const found = await WORDS[wanted]?.find(context);
+  // The user may have a service called `primary`.
+  const found = context.cluster.nodes.has(wanted) ? undefined : await WORDS[wanted]?.find(context);
   if (found) return found;
   const of = votesOf(wanted);
   return of === undefined ? [nodeNamed(wanted, context.cluster.nodes.values())] : votes(context, of);

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { procStat } from './proc-stat.ts';
 
 const ESTABLISHED = '01';
+const LISTENING = '0A';
 
 /** `0100007F:1F90` → `127.0.0.1:8080`. An IPv4 address inside an IPv6 one is at its end. */
 const inWords = (address: string): string => {
@@ -28,17 +29,30 @@ const socketsOf = (pid: string): readonly string[] =>
     orEmpty(() => [/^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? '']),
   );
 
+const socketTable = () =>
+  ['tcp', 'tcp6']
+    .flatMap((table) => orEmpty(() => readFileSync(`/proc/self/net/${table}`, 'utf8').trim().split('\n').slice(1)))
+    .map((line) => {
+      const [, local = '', remote = '', state, , , , , , inode = ''] = line.trim().split(/\s+/);
+      return { local, remote, state, inode };
+    });
+
+/** The outgoing connections of all processes, with those that they closed in the last minute (TIME_WAIT). Empty without /proc. */
+export const recentConnections = (): { readonly local: string; readonly remote: string }[] => {
+  const sockets = socketTable();
+  const portOf = (address: string): string => address.slice(-4);
+  const listening = new Set(sockets.filter(({ state }) => state === LISTENING).map(({ local }) => portOf(local)));
+  return sockets
+    .filter(({ local }) => !listening.has(portOf(local)))
+    .map(({ local, remote }) => ({ local: inWords(local), remote: inWords(remote) }));
+};
+
 /** For each leader of a process group, the servers (`host:port`) to which other processes of the group are connected. */
 export type GroupConnections = ReadonlyMap<number, ReadonlySet<string>>;
 
 export const fromProc = (leaders: readonly number[]): GroupConnections => {
   const addresses = new Map(
-    ['tcp', 'tcp6']
-      .flatMap((table) => orEmpty(() => readFileSync(`/proc/self/net/${table}`, 'utf8').split('\n')))
-      .flatMap((line) => {
-        const [, , remote = '', state, , , , , , inode = ''] = line.trim().split(/\s+/);
-        return state === ESTABLISHED ? [[inode, inWords(remote)] as const] : [];
-      }),
+    socketTable().flatMap(({ state, inode, remote }) => (state === ESTABLISHED ? [[inode, inWords(remote)] as const] : [])),
   );
   const connected = new Map(leaders.map((leader) => [leader, new Set<string>()]));
   for (const pid of orEmpty(() => readdirSync('/proc')).filter((name) => /^\d+$/.test(name))) {

@@ -1,4 +1,4 @@
-/** Finds and removes what dead runs have left behind: contenders, temporary folders, containers and networks. */
+/** Finds and removes what dead runs have left behind: contenders, temporary folders, containers, networks and volumes. */
 import { until } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import { connectEngine } from './docker/engine.ts';

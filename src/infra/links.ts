@@ -202,7 +202,12 @@ export const openLinks = async (runtime: Runtime, namespace: NamespacePlan, sign
   );
   signal.throwIfAborted();
   const listen = runtime.listenAddress(namespace.name);
-  const bodies = namespace.links.map(({ name, port, upstream }) => ({ name, listen: `${listen}:${port}`, upstream, enabled: true }));
+  const bodies = [...namespace.links, ...(namespace.forwards ?? [])].map(({ name, port, upstream }) => ({
+    name,
+    listen: `${listen}:${port}`,
+    upstream,
+    enabled: true,
+  }));
   // The package cannot read Toxiproxy's answer to an empty list.
   const proxies = bodies.length === 0 ? {} : await answerTo(`creating the links of ${namespace.name}`, toxiproxy.populate(bodies));
   const links = namespace.links.map(

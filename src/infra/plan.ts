@@ -1,6 +1,8 @@
 /** The plan of one run's infrastructure: network namespaces with their links, and the servers in them. */
+
 import type { Servers } from '../model/scenario.ts';
 import type { Credentials, Endpoint, NodeRole } from '../model/topology.ts';
+import type { Stack } from './stack/stack.ts';
 
 /**
  * The port of every Toxiproxy's control API. Not the usual 8474: another program may listen there on all addresses, and so on the loopback
@@ -19,6 +21,8 @@ export interface NamespacePlan {
   /** Ports that this machine must reach. */
   readonly ports: readonly number[];
   readonly links: readonly LinkPlan[];
+  /** Proxies that no fault touches: the admin links of servers in other namespaces. */
+  readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
   readonly owner: ServicePlan;
   readonly toxiproxy: ServicePlan;
 }
@@ -68,6 +72,8 @@ export interface NodePlan {
   readonly service: ServicePlan;
   /** Whether it runs with native/preload.c: its wall clock can be stepped, its disk slowed, and its connections redirected through links. */
   readonly processControls: boolean;
+  /** It is a service of the user's compose file. Then `port` is forwarded to it, and `service` only lends its image to an idle container. */
+  readonly stack?: Stack;
 }
 
 /** An external server: one that the user already has. Faults act on the links to it, never on the server. */

@@ -11,8 +11,17 @@ export type ProcessState = 'running' | 'stopped' | 'exited' | 'absent';
 /** The period of CPU throttling: a server gets its share of each period. The kernel's default. */
 export const THROTTLE_PERIOD: Millis = 100;
 
+/** The start command of a server deletes its data if this file in its working folder is empty. */
+export const KEPT_FILE = 'kept';
+
 /** `stop`: SIGSTOP to the process. `freeze`: the engine's pause. */
 export type PauseKind = 'stop' | 'freeze';
+
+/** Prepares servers for the lock, within the limit. */
+export interface Setup {
+  run(): Promise<void>;
+  readonly limit: Millis;
+}
 
 export interface Runtime extends AsyncDisposable {
   readonly mode: 'docker' | 'local';
@@ -51,9 +60,15 @@ export interface Runtime extends AsyncDisposable {
   has(node: string, path: string): Promise<boolean>;
   /** Replaces an existing file, and keeps its owner. Only while the node is dead. */
   writeFile(node: string, path: string, content: Buffer): Promise<void>;
+  /** Its next start finds nothing of what it has written. Only while the node is dead. */
+  emptyDisk(node: string): Promise<void>;
   state(node: string): Promise<ProcessState>;
-  /** Tells the server's process from the one after a restart. Only in local mode: elsewhere servers are asked. */
-  processId?(node: string): Promise<number | undefined>;
+  /** Tells the server's process from the one after a restart. */
+  processId(node: string): Promise<number | undefined>;
+  /** Sets up a started stack again, after all its servers have lost their data. */
+  readonly stackSetup?: Setup | undefined;
+  /** The address of a stack's server on the engine's network. */
+  ipAddressOf?(node: string): Promise<string | undefined>;
 
   /** The logs of all servers, sentinels and Toxiproxies, by service name. */
   logs(): Promise<ReadonlyMap<string, string>>;

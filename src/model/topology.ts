@@ -61,4 +61,12 @@ export interface LockServers {
   readonly group?: string;
   /** Maps each `host:port` that Sentinel reports to the address of its link (ioredis' natMap). */
   readonly natMap: Readonly<Record<string, Address>>;
+  readonly announced?: readonly AnnouncedAddress[];
+}
+
+/** The address by which a server in the user's compose file knows itself, and the link that a client must reach when it dials that. */
+export interface AnnouncedAddress {
+  readonly hostNames: readonly string[];
+  readonly port: number;
+  readonly link: Address;
 }

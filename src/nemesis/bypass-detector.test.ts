@@ -7,10 +7,7 @@ const link = (from: string, to: string) => ({ name: `${from}>${to}`, from, to, o
 
 const CLUSTER = {
   links: [link('contenders', 'redis-1'), link('c1', 'redis-1'), link('c1', 'redis-2'), link('replicas', 'redis-1')],
-  addresses: new Map([
-    ['redis-1', { host: '127.0.0.1', port: 1 }],
-    ['redis-2', { host: '127.0.0.1', port: 2 }],
-  ]),
+  directAddresses: (node: string) => [node.replace('redis-', '127.0.0.1:')],
 } as unknown as Cluster;
 
 const LOOKS = 600;

@@ -8,7 +8,7 @@ import type { InjectedFault, NemesisLog } from './nemesis-log.ts';
 const LOOK_EVERY: Millis = 250;
 
 export interface BypassDetectorOptions {
-  readonly cluster: Pick<Cluster, 'links' | 'addresses'>;
+  readonly cluster: Pick<Cluster, 'links' | 'directAddresses'>;
   /** For each contender, the servers its programs are connected to, as `host:port`. Undefined if this machine does not tell. */
   readonly connections: () => Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined>;
   readonly injectedFaults: InjectedFaults;
@@ -62,10 +62,9 @@ export class BypassDetector implements Disposable {
   /** Servers behind the fault's links to which this contender has a direct connection. */
   #bypassed(named: InjectedFault, contender: string, connected: ReadonlySet<string>): readonly string[] {
     const own = this.#linksOf(named).filter(({ from }) => from === contender || from === 'contenders');
-    return [...new Set(own.map(({ to }) => to))].filter((node) => {
-      const server = this.#options.cluster.addresses.get(node);
-      return server !== undefined && connected.has(`${server.host}:${server.port}`);
-    });
+    return [...new Set(own.map(({ to }) => to))].filter((node) =>
+      this.#options.cluster.directAddresses(node).some((address) => connected.has(address)),
+    );
   }
 
   [Symbol.dispose](): void {

@@ -104,10 +104,8 @@ export class ServerInspector implements AsyncDisposable {
 
   /** The server among these connections that was reached directly, past its link. No fault on the link would affect such a connection. */
   reachedDirectly(connections: ReadonlySet<string> | undefined): string | undefined {
-    return this.#cluster.lockNodes.find(({ name }) => {
-      const endpoint = this.#cluster.addresses.get(name);
-      return endpoint !== undefined && connections?.has(`${endpoint.host}:${endpoint.port}`);
-    })?.name;
+    return this.#cluster.lockNodes.find(({ name }) => this.#cluster.directAddresses(name).some((address) => connections?.has(address)))
+      ?.name;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

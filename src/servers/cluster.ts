@@ -1,6 +1,6 @@
 /** The running servers of a run, with the links between contenders and servers. */
 import type { Link } from '../infra/links.ts';
-import type { Runtime } from '../infra/runtime.ts';
+import type { Runtime, Setup } from '../infra/runtime.ts';
 import type { ObservedKey } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
@@ -24,7 +24,7 @@ export interface Cluster extends AsyncDisposable {
   /** Only if the servers have a primary or a leader that another can replace. */
   readonly succession?: Succession;
   /** Prepares the servers again after all have lost their data. Only if they need that. */
-  readonly setup?: { run(): Promise<void>; readonly limit: Millis } | undefined;
+  readonly setup?: Setup | undefined;
   readonly ledger: Address;
   /** The address of each node, without proxies. For external servers it may contain credentials, so it must not be shown. */
   readonly addresses: ReadonlyMap<string, Endpoint>;
@@ -35,9 +35,11 @@ export interface Cluster extends AsyncDisposable {
   withRole(...roles: readonly NodeRole[]): Node[];
   /** The servers as seen by a contender: through its own links, or the shared ones. */
   serversFor(contender: string): LockServers;
+  /** The addresses (`host:port`) at which a client would miss the faults on its link to this node. */
+  directAddresses(node: string): readonly string[];
   /** Checks what no fault touches: every Toxiproxy, and the ledger. @throws InfrastructureError that names the one that has failed */
   checkHarness(limit: Millis): Promise<void>;
-  /** Checks everything, after all faults were healed. @throws InfrastructureError that names a server without an answer */
+  /** Checks everything, after all faults were healed. @throws InfrastructureError that names a server without an answer, UsageError if a client went past its link */
   checkServers(limit: Millis): Promise<void>;
   /** Opens a connection of our own over a link. It closes with the cluster at the latest. */
   probe(link: Link): Probe;

@@ -51,11 +51,11 @@ export class Relay implements AsyncDisposable {
     socket.once('close', () => this.#open.delete(socket));
   }
 
-  async listening(): Promise<Address> {
-    this.#server.listen(0, HERE);
+  async listening({ host, port }: Address = { host: HERE, port: 0 }): Promise<Address> {
+    this.#server.listen(port, host);
     await once(this.#server, 'listening');
     const address = this.#server.address();
-    return { host: HERE, port: typeof address === 'object' && address ? address.port : 0 };
+    return { host, port: typeof address === 'object' && address ? address.port : 0 };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,4 +1,5 @@
 /** Starts the servers of a plan and their links. */
+
 import { type Link, type NamespaceLinks, openLinks } from '../infra/links.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from '../infra/plan.ts';
 import type { Program } from '../infra/programs.ts';
@@ -12,6 +13,7 @@ import type { Cluster, Node } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
 import type { Probe } from './server.ts';
+import { StackAddresses } from './stack-addresses.ts';
 
 const READY_LIMIT: Millis = 30_000;
 const LOOK_EVERY: Millis = 1_000;
@@ -48,7 +50,7 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal }: Start
     await Promise.all(reachable);
     const context: StartContext = { runtime, plan, links, signal, withRole, start };
     const ready = await Promise.all(kinds.map(async (kind) => [kind, await kind.start(context)] as const));
-    return new StartedCluster({ runtime, plan, nodes, namespaces, ready });
+    return new StartedCluster({ runtime, plan, nodes, namespaces, ready, stackAddresses: await StackAddresses.of(plan.nodes, runtime) });
   } catch (cause) {
     failed.abort(cause);
     await disconnect(all);
@@ -95,6 +97,7 @@ interface StartedClusterOptions {
   readonly nodes: ReadonlyMap<string, Node>;
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
+  readonly stackAddresses: StackAddresses;
 }
 
 class StartedCluster implements Cluster {
@@ -106,13 +109,15 @@ class StartedCluster implements Cluster {
   readonly #plan: ClusterPlan;
   readonly #namespaces: readonly NamespaceLinks[];
   readonly #ready: readonly ReadyServers[];
+  readonly #stackAddresses: StackAddresses;
   readonly #probes: Probe[] = [];
 
-  constructor({ runtime, plan, nodes, namespaces, ready }: StartedClusterOptions) {
+  constructor({ runtime, plan, nodes, namespaces, ready, stackAddresses }: StartedClusterOptions) {
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
     this.#plan = plan;
+    this.#stackAddresses = stackAddresses;
     this.#namespaces = namespaces;
     this.#ready = ready.map(([, each]) => each);
     this.versions = {
@@ -159,9 +164,15 @@ class StartedCluster implements Cluster {
         nodes: own.filter(({ to }) => keeping.has(to)).map((link) => ({ name: link.to, address: link.address })),
         sentinels: [],
         natMap: {},
+        announced: this.#stackAddresses.announced(own),
       },
       ...this.#ready.map((each) => each.lockServers?.(own)),
     );
+  }
+
+  directAddresses(node: string): readonly string[] {
+    const admin = this.addresses.get(node);
+    return admin ? [`${admin.host}:${admin.port}`, ...this.#stackAddresses.direct(node)] : [];
   }
 
   async checkHarness(limit: Millis): Promise<void> {
@@ -169,6 +180,7 @@ class StartedCluster implements Cluster {
   }
 
   async checkServers(limit: Millis): Promise<void> {
+    this.#stackAddresses.checkNoBypass();
     await Promise.all([this.checkHarness(limit), ...[...this.nodes.values()].map(({ server }) => server.answered(limit))]);
   }
 

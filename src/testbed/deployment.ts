@@ -5,6 +5,7 @@ import type { ClusterPlan } from '../infra/plan.ts';
 import type { Runtime } from '../infra/runtime.ts';
 import { UsageError } from '../model/errors.ts';
 import { useServerCommands } from '../servers/other/server-command.ts';
+import { useStack } from '../servers/other/use-stack.ts';
 import type { ExternalServer } from '../servers/redis/external/external-server.ts';
 import { useExternalServers } from '../servers/redis/external/use-external-servers.ts';
 import { chooseMode, type InfraChoice } from './choose-mode.ts';
@@ -26,6 +27,8 @@ export const withUsersServers = (plan: ClusterPlan, { usersServers, mode }: Depl
       return plan;
     case 'external':
       return useExternalServers(plan, usersServers.servers, mode);
+    case 'compose':
+      return useStack(plan, usersServers);
     case 'commands':
       return useServerCommands(plan, usersServers.servers, usersServers.setup);
   }

@@ -16,7 +16,7 @@ interface NamedAddress {
   readonly address: Address;
 }
 
-const NAME = /\{([a-z][a-z0-9.-]*)\}/g;
+const NAME = /\{([\w.-]+)\}/g;
 
 /** The values of all names: `{mongo-1}`, `{mongo-1.host}`, `{mongo-1.port}`; of a single server also `{server}`, `{host}` and `{port}`. */
 const valuesOf = (servers: readonly NamedAddress[]): ReadonlyMap<string, string> => {
@@ -42,9 +42,8 @@ const templatesIn = (variables: Variables): (readonly [name: string, value: stri
 
 const fileIn = (value: string): string | undefined => (value.startsWith('@') ? value.slice(1) : undefined);
 
-/** @throws UsageError if a file is missing, or the program would never hear of a server */
-export const checkVariables = (variables: Variables, names: readonly string[]): void => {
-  const values = valuesOf(names.map((name) => ({ name, address: { host: '', port: 0 } })));
+/** All names in braces. @throws UsageError if a file is missing */
+const placeholdersIn = (variables: Variables): string[] => {
   const texts = templatesIn(variables).map(([name, value]) => {
     const file = fileIn(value);
     if (file === undefined) return value;
@@ -55,8 +54,19 @@ export const checkVariables = (variables: Variables, names: readonly string[]): 
       });
     return readFileSync(file, 'utf8');
   });
-  const named = new Set(texts.flatMap((text) => [...text.matchAll(NAME)].flatMap(([, name = '']) => (values.has(name) ? [name] : []))));
-  if (named.size > 0) return;
+  return texts.flatMap((text) => [...text.matchAll(NAME)].map(([, name = '']) => name));
+};
+
+/** Those of the servers whose address, host or port a variable asks for by name. @throws UsageError if a file is missing */
+export const serversNamedIn = (variables: Variables, servers: readonly string[]): string[] => {
+  const placeholders = placeholdersIn(variables);
+  return servers.filter((name) => [name, `${name}.host`, `${name}.port`].some((one) => placeholders.includes(one)));
+};
+
+/** @throws UsageError if a file is missing, or the program would never hear of a server */
+export const checkVariables = (variables: Variables, names: readonly string[]): void => {
+  const values = valuesOf(names.map((name) => ({ name, address: { host: '', port: 0 } })));
+  if (placeholdersIn(variables).some((name) => values.has(name))) return;
   const [first = 'server'] = names;
   throw new UsageError('the program is not told where its server is, and no fault would reach it', {
     hint: `Write {${first}} in the place of the address: --env 'URL=http://{${first}}', or in a file that --env names: --env 'CONFIG=@config.yml'. There are ${list([...values.keys()].map((name) => `{${name}}`))}.`,

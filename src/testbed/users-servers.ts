@@ -1,4 +1,6 @@
 /** The servers that the user brings, which take the places of our independent ones. */
+
+import type { Stack } from '../infra/stack/stack.ts';
 import { announcesLink, type ServerCommand } from '../servers/other/server-command.ts';
 import type { ExternalServer } from '../servers/redis/external/external-server.ts';
 
@@ -6,7 +8,9 @@ export type UsersServers =
   /** They run already: `--nodes`, or `--server host:port`. */
   | { readonly kind: 'external'; readonly servers: readonly ExternalServer[] }
   /** Each run starts them as local processes: `--server 'command'`. */
-  | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[]; readonly setup?: string | undefined };
+  | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[]; readonly setup?: string | undefined }
+  /** Each run starts them in Docker: `--servers compose.yml`. */
+  | ({ readonly kind: 'compose' } & Stack);
 
 /** Empty unless the servers run already. */
 export const externalServersOf = (usersServers: UsersServers | undefined): readonly ExternalServer[] =>

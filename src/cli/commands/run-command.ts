@@ -117,6 +117,11 @@ export const addRunCommand = (program: Command, scenarios: readonly Scenario[], 
       'for a lock of your own: a server of any kind, or the command that starts it; may be repeated. --env tells the program its address: URL=http://{server}',
       repeated,
     )
+    .option(
+      '--servers <compose file>',
+      'for a lock of your own: your compose file; may be repeated. Each run starts a copy of the services that --env names: URL=http://{service}',
+      repeated,
+    )
     .option('--yes', 'go on even if the servers of --nodes hold other data, or those of --server are on other machines')
     .option('--setup <command>', 'prepares the servers that --server has started, before the lock uses them')
     .option('--publish-address <ip>', PUBLISH_ADDRESS, ipAddress('--publish-address'))

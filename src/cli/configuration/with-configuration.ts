@@ -1,6 +1,6 @@
 /** Adds the options of the configuration to those of a command line, which win. */
 import { isModule } from '../options.ts';
-import { ALL, type RunFlags } from '../run-flags.ts';
+import { ALL, anyServerOption, type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
 import type { Configuration } from './read-configuration.ts';
 
 /**
@@ -10,13 +10,14 @@ import type { Configuration } from './read-configuration.ts';
 export const withConfiguration = (
   typed: Configuration,
   { flags, command }: Configuration,
-  repeated?: () => 'nodes' | 'server' | undefined,
+  repeated?: () => ServerOption | undefined,
 ): Configuration => {
   if (repeated) {
-    const { env, nodes, server, yes } = flags;
-    const option = nodes || server ? repeated() : undefined;
+    const { env, yes } = flags;
+    const namesServers = (options: Partial<RunFlags>): boolean => SERVER_OPTIONS.some((one) => options[one]);
+    const option = namesServers(flags) && !namesServers(typed.flags) ? repeated() : undefined;
     const servers = option && flags[option] && { [option]: flags[option] };
-    const setup = option === 'server' && !typed.flags.server && flags.setup !== undefined && { setup: flags.setup };
+    const setup = option === 'server' && flags.setup !== undefined && { setup: flags.setup };
     return { ...typed, flags: { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }), ...typed.flags } };
   }
   const remaining: { -readonly [K in keyof RunFlags]?: RunFlags[K] } = { ...flags };
@@ -24,21 +25,20 @@ export const withConfiguration = (
   if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !names.includes(name));
   // Another lock: what belongs to the configured one does not concern it.
   if (typed.flags.lock) delete remaining.on;
-  if (typed.flags.lock && !typed.flags.lock.some(isModule)) delete remaining.server;
+  const isBuiltIn = typed.flags.lock && !typed.flags.lock.some(isModule);
   // Other servers.
-  if (typed.flags.server) {
-    delete remaining.on;
-    delete remaining.nodes;
-    delete remaining.infra;
+  if (anyServerOption(typed.flags)) for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
+  if (isBuiltIn || typed.flags.on !== undefined || typed.flags.nodes) {
+    delete remaining.server;
+    delete remaining.servers;
   }
-  if (typed.flags.on !== undefined || typed.flags.nodes) delete remaining.server;
   if (typed.command.length > 0) delete remaining.lock;
   if (typed.flags.infra !== undefined && typed.flags.infra !== 'external') {
     delete remaining.nodes;
     delete remaining.server;
     delete remaining.yes;
   }
-  if (typed.flags.server || !remaining.server) delete remaining.setup;
+  if (!remaining.server) delete remaining.setup;
   const hasLock = typed.command.length > 0 || typed.flags.lock !== undefined;
   return { flags: { ...remaining, ...typed.flags }, command: hasLock ? typed.command : command };
 };

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { readComposeFile } from '../../infra/compose/file.ts';
 import { composePath } from '../../infra/package-root.ts';
 import { lookForProgram } from '../../infra/programs.ts';
+import { startWatchdog } from '../../infra/watchdog.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -19,23 +20,26 @@ import { clientsOf } from '../../servers/kinds.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { environmentOfPrograms } from '../../testbed/environment.ts';
 import { externalServersOf, type UsersServers } from '../../testbed/users-servers.ts';
+import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { isModule } from '../options.ts';
-import type { RunFlags } from '../run-flags.ts';
+import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
 /** The values of `--on`. */
 export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter((kind) => kind !== 'other' && clientsOf(kind));
 
 /** @returns undefined where no custom lock is named. @throws UsageError for flags that contradict each other */
-export const sourceOf = ({ lock = [], replay, on, server }: RunFlags, command: readonly string[]): Source | undefined => {
+export const sourceOf = (flags: RunFlags, command: readonly string[]): Source | undefined => {
+  const { lock = [], replay, on } = flags;
+  const option = anyServerOption(flags);
   const file = lock.find(isModule);
   const source: Source | undefined =
     command.length > 0 ? { kind: 'program', command } : file === undefined ? undefined : { kind: 'module', file: resolve(file) };
-  if (server && on !== undefined)
-    throw new UsageError(`--on ${on} starts servers, and --server names those that run already`, { hint: 'Leave out one of them.' });
+  if (option && on !== undefined)
+    throw new UsageError(`--on ${on} starts servers, and --${option} names others`, { hint: 'Leave out one of them.' });
   if (!source) {
-    if (server && replay === undefined)
-      throw new UsageError('--server: which lock?', { hint: 'Name a program behind --, or a module (--lock ./lock.mjs).' });
+    if (option && replay === undefined)
+      throw new UsageError(`--${option}: which lock?`, { hint: 'Name a program behind --, or a module (--lock ./lock.mjs).' });
     if (on !== undefined)
       throw new UsageError(`--on ${on}: which lock?`, { hint: 'Name a module (--lock ./lock.mjs), or a program behind --.' });
     return undefined;
@@ -66,7 +70,7 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
   const named = usersServersIn(flags);
-  if (flags.server) return loadUnseenLock(source, flags, named, context);
+  if (anyServerOption(flags)) return loadUnseenLock(source, flags, named, context);
   const externalServers = externalServersOf(named).length;
   const possible = externalServers > 0 ? [externalTopology(externalServers)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possible, flags.on);
@@ -96,7 +100,10 @@ const loadUnseenLock = async (
 ): Promise<LockDefinition> => {
   await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight: when does its lock end without its holder?');
-  const deployment = { mode: await modeFor(infra, say, publishAddress), usersServers, publishAddress };
+  const mode = await modeFor(infra, say, publishAddress);
+  const deployment = { mode, usersServers: await withImages(usersServers, say, signal), publishAddress };
+  if (deployment.usersServers?.kind === 'compose') await describeStack(deployment.usersServers, source, say);
+  using _ = startWatchdog();
   const compose = readComposeFile(composeFile ?? composePath());
   const options = {
     compose,

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { readProject } from '../../infra/stack/project.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
@@ -15,23 +16,30 @@ import { newProject } from '../../testbed/choose-mode.ts';
 import { checkVariables } from '../../testbed/linked-variables.ts';
 import { serverNamesOf, type UsersServers } from '../../testbed/users-servers.ts';
 import { names } from '../options.ts';
-import type { RunFlags } from '../run-flags.ts';
+import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
+import { stackFor } from './compose-servers.ts';
 
 /** An alternative to `--nodes`: everyone on the machine can read passwords on a command line. */
 const VARIABLE = 'REDLOCK_CHAOS_NODES';
 
-type ServerFlags = Pick<RunFlags, 'infra' | 'nodes' | 'server' | 'yes' | 'env' | 'lock' | 'setup'>;
+type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
 /** The servers that the user named, if any. @throws UsageError if they cannot be used, or an option is missing */
-export const usersServersIn = ({ infra, nodes, server, yes, env = {}, lock = [], setup }: ServerFlags): UsersServers | undefined => {
+export const usersServersIn = (flags: ServerFlags): UsersServers | undefined => {
+  const { infra, nodes, server, servers, yes, env = {}, lock = [], setup } = flags;
   if (setup !== undefined && !server?.some(isServerCommand))
     throw new UsageError('--setup prepares servers that a command starts, and there is no such command', {
-      hint: "Add --server 'COMMAND', or leave out --setup.",
+      hint: servers ? 'Make it a setup service of the compose file.' : "Add --server 'COMMAND', or leave out --setup.",
     });
-  if (server) {
-    if (nodes)
-      throw new UsageError('--nodes and --server both name the servers', { hint: 'Use --nodes for Redis, and --server for others.' });
-    const usersServers = readServerOption(server, infra, yes === true, setup);
+  const [one, another] = SERVER_OPTIONS.filter((option) => flags[option]);
+  if (another)
+    throw new UsageError(`--${one} and --${another} both name the servers`, {
+      hint: 'Use --nodes for Redis, --server for others, or --servers for a compose file.',
+    });
+  const usersServers: UsersServers | undefined = servers
+    ? { kind: 'compose', ...stackFor(readProject(servers), env) }
+    : server && readServerOption(server, infra, yes === true, setup);
+  if (usersServers) {
     // A module gets the addresses as arguments.
     if (lock.length === 0) checkVariables(env, serverNamesOf(usersServers));
     return usersServers;

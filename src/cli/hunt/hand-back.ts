@@ -40,7 +40,10 @@ const unusedFile = (name: string): string => {
 };
 
 /** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
-const optionsFor = ({ name, customLock }: LockDefinition, { env = {}, server = [], setup, composeFile }: RunFlags): string[] => {
+const optionsFor = (
+  { name, customLock }: LockDefinition,
+  { env = {}, server = [], servers = [], setup, composeFile }: RunFlags,
+): string[] => {
   const compose = composeFile === undefined ? [] : ['--compose-file', composeFile];
   if (!customLock) return [...compose, '--lock', name];
   const { source, on } = customLock;
@@ -48,6 +51,7 @@ const optionsFor = ({ name, customLock }: LockDefinition, { env = {}, server = [
     ...compose,
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
     ...(setup === undefined ? [] : ['--setup', setup]),
+    ...servers.flatMap((file) => ['--servers', file]),
     ...Object.keys(env).flatMap((variable) => ['--env', on === 'other' ? `${variable}=…` : variable]),
     ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
   ];

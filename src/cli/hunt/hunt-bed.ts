@@ -28,6 +28,7 @@ export const withHuntOptions = (command: Command): Command =>
     .option('--env <name[=value]>', 'for a lock of your own: a variable to pass on; may be repeated', variable)
     .option('--server <[name=]host:port or command>', 'for a lock of your own: a server of any kind, as for run', repeated)
     .option('--setup <command>', 'prepares the servers that --server has started, as for run')
+    .option('--servers <compose file>', 'for a lock of your own: your compose file, as for run', repeated)
     .option('--yes', 'go on even if the servers of --server are on other machines')
     .option('--json', 'print one JSON document in place of the report');
 

@@ -1,4 +1,5 @@
 /** Finds out where runs are made, and which of them can be made there. Nothing is started yet. */
+
 import { type ComposeFile, readComposeFile } from '../../infra/compose/file.ts';
 import { cleanUp } from '../../infra/leftovers.ts';
 import { composePath } from '../../infra/package-root.ts';
@@ -7,6 +8,7 @@ import { checkNodes } from '../../planning/cluster-wish.ts';
 import { comparedLeaseInWords, fixedLeaseInWords, longLeaseInWords } from '../../planning/lease-time.ts';
 import { checkMode } from '../../servers/check-mode.ts';
 import { type Deployment, modeFor } from '../../testbed/deployment.ts';
+import { withImages } from '../external-servers/compose-servers.ts';
 import { agreeOnServers } from '../external-servers/external-servers.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import type { CommandContext } from './run-context.ts';
@@ -64,7 +66,7 @@ const deploymentOf = async (
   usersServers:
     usersServers?.kind === 'external'
       ? { ...usersServers, servers: await agreeOnServers(usersServers.servers, { yes: yes === true, say, signal }) }
-      : usersServers,
+      : await withImages(usersServers, say, signal),
   mode: await modeFor(infra, say, publishAddress),
   publishAddress,
 });

@@ -1,6 +1,6 @@
 /** `--last-failed`: the runs of the last command that did not come out as expected, once more, with its options. */
 import { UsageError } from '../../model/errors.ts';
-import type { RunFlags } from '../run-flags.ts';
+import { anyServerOption, type RunFlags, type ServerOption } from '../run-flags.ts';
 import { readLastCommand } from '../stored-runs/last-command.ts';
 import { serverOptionOf } from './replay.ts';
 import type { Selection } from './selection.ts';
@@ -38,10 +38,10 @@ export const repeatFailed = (typed: Partial<RunFlags>, program: readonly string[
   return { flags: { ...options, ...typed, lastFailed }, command };
 };
 
-/** The option that must name the servers of the last command again. `--server` is stored, and `--nodes` is not. */
-export const serverOptionOfLast = (infra: RunFlags['infra'] | undefined): 'nodes' | 'server' | undefined => {
+/** The option that must name the servers of the last command again. `--server` and `--servers` are stored, and `--nodes` is not. */
+export const serverOptionOfLast = (infra: RunFlags['infra'] | undefined): ServerOption | undefined => {
   const { options } = readLastCommand();
-  if (options.server) return undefined;
+  if (anyServerOption(options)) return undefined;
   if (options.replay !== undefined) return serverOptionOf(options.replay, infra);
   return (infra ?? options.infra) === 'external' ? 'nodes' : undefined;
 };

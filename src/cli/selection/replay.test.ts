@@ -5,7 +5,7 @@ import { result } from '../../report/result.fixture.ts';
 import { DEFAULTS } from '../run-flags.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
-import { selectReplay } from './replay.ts';
+import { selectReplay, serverOptionOf } from './replay.ts';
 
 useWorkingFolder();
 
@@ -55,11 +55,11 @@ describe('--server', () => {
   const SERVER = { ...DEFAULTS, infra: 'external', server: ['127.0.0.1:4222'] } as const;
 
   /** A run of a lock on a server of any kind. */
-  const madeOnServer = (source: object): void => {
+  const madeOnServer = (source: object, infra = 'external'): void => {
     const manners = { word: 'orders', extends: false, key: '', ownTtl: null, sameValue: false, fenced: false };
     const recipe = {
       ...recipeOf('other'),
-      infra: 'external',
+      infra,
       lock: 'mine',
       brought: { source, on: 'other', manners },
       scenario: { ...SCENARIO, locks: ['mine'], stories: { other: STORY } },
@@ -77,6 +77,12 @@ describe('--server', () => {
     expect(() => selectReplay('other', DEFAULTS)).toThrow(/^other is a run on a server of yours, whose address is not stored/);
     expect(() => selectReplay('other', SERVER)).toThrow(/not told where its server is/);
     expect(selectReplay('other', { ...SERVER, env: { URL: '{server}' } }).usersServers?.servers).toHaveLength(1);
+  });
+
+  it('is --servers for a run in Docker', () => {
+    madeOnServer({ kind: 'program', command: ['./mine'] }, 'docker');
+    expect(serverOptionOf('other', undefined)).toBe('servers');
+    expect(() => selectReplay('other', DEFAULTS)).toThrow(/^other is a run on a compose file of yours/);
   });
 
   it('a module gets the address without a variable', () => {

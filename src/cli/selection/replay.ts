@@ -5,7 +5,7 @@ import { customLockDefinition } from '../../planning/custom-lock-definition.ts';
 import { planRun } from '../../planning/plan-run.ts';
 import { type Recipe, readRecipe } from '../../run/recipe.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
-import { type RunFlags, trialsOf } from '../run-flags.ts';
+import { anyServerOption, type RunFlags, type ServerOption, trialsOf } from '../run-flags.ts';
 import { onlyLastRun } from '../stored-runs/last-command.ts';
 import { overridesOf, type Selection, seedOf } from './selection.ts';
 
@@ -25,17 +25,24 @@ const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: Ru
   }
 };
 
-/** Neither the address nor the variables are stored. @throws UsageError unless `--server` is given just where the run used such a server */
-const checkServer = (folder: string, { lock, customLock }: Recipe, { server }: RunFlags): void => {
+/** Neither the address nor the variables are stored. @throws UsageError unless `--server` or `--servers` is given just where the run used such a server */
+const checkServer = (folder: string, { lock, customLock, infra }: Recipe, flags: RunFlags): void => {
+  const option = anyServerOption(flags);
   const isNeeded = customLock?.on === 'other';
-  if (isNeeded && !server) {
+  if (isNeeded && !option) {
+    if (infra === 'docker')
+      throw new UsageError(`${folder} is a run on a compose file of yours, which is not stored`, {
+        hint: "Name it again, as for that run: --servers compose.yml --env 'URL={service}'.",
+      });
     const env = customLock.source.kind === 'program' ? " --env 'URL={server}'" : '';
     throw new UsageError(`${folder} is a run on a server of yours, whose address is not stored`, {
       hint: `Name it again, as for that run: --server 127.0.0.1:4222${env}.`,
     });
   }
-  if (server && !isNeeded)
-    throw new UsageError(`--server: ${folder} is a run with lock ${lock}, which did not use --server`, { hint: 'Leave out --server.' });
+  if (option && !isNeeded)
+    throw new UsageError(`--${option}: ${folder} is a run with lock ${lock}, which did not use --${option}`, {
+      hint: `Leave out --${option}.`,
+    });
 };
 
 const LAST = 'last';
@@ -43,9 +50,9 @@ const LAST = 'last';
 export const folderOf = (run: string): string => (run === LAST && !existsSync(LAST) ? onlyLastRun() : run);
 
 /** The option that must name the servers again when a run is repeated. `infra`: what the command line says. */
-export const serverOptionOf = (run: string, infra: RunFlags['infra'] | undefined): 'nodes' | 'server' | undefined => {
+export const serverOptionOf = (run: string, infra: RunFlags['infra'] | undefined): ServerOption | undefined => {
   const recipe = readRecipe(folderOf(run));
-  if (recipe.customLock?.on === 'other') return 'server';
+  if (recipe.customLock?.on === 'other') return recipe.infra === 'docker' ? 'servers' : 'server';
   return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
 };
 

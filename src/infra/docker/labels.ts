@@ -13,21 +13,21 @@ export interface LabelOptions {
   readonly file: string;
 }
 
-const ours = ({ project, kept, owner }: LabelOptions): Record<string, string> => ({
+export const runLabels = ({ project, kept, owner }: LabelOptions): Record<string, string> => ({
   [RUN_LABEL]: project,
   [OWNER_LABEL]: owner,
   ...(kept && { [KEPT_LABEL]: 'true' }),
 });
 
 export const networkLabels = (options: LabelOptions): Record<string, string> => ({
-  ...ours(options),
+  ...runLabels(options),
   'com.docker.compose.project': options.project,
   'com.docker.compose.network': 'default',
 });
 
 /** `docker compose ps`, `logs` and `down` ignore containers without a config-hash. Its value matters to `up` alone. */
 export const containerLabels = (options: LabelOptions, service: string): Record<string, string> => ({
-  ...ours(options),
+  ...runLabels(options),
   'com.docker.compose.project': options.project,
   'com.docker.compose.service': service,
   'com.docker.compose.container-number': '1',

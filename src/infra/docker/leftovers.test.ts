@@ -5,9 +5,9 @@ import { removeProject } from './leftovers.ts';
 
 const refusal = (statusCode: number, message: string): Error => Object.assign(new Error('wrapped'), { statusCode, json: { message } });
 
-/** An engine with two containers and a network, of which one refuses to go so many times. */
+/** An engine with two containers, a network and a volume, of which one refuses to go so many times. */
 const engine = (refusals: number, refuse = refusal(500, 'device busy')): { docker: Docker; there: Set<string> } => {
-  const there = new Set(['a', 'b', 'net']);
+  const there = new Set(['a', 'b', 'net', 'volume']);
   let left = refusals;
   const remove = async (id: string): Promise<void> => {
     if (id === 'a' && left > 0) {
@@ -22,6 +22,8 @@ const engine = (refusals: number, refuse = refusal(500, 'device busy')): { docke
     listContainers: async () => list(['a', 'b']),
     listNetworks: async () => list(['net']),
     getContainer: (id: string) => ({ remove: () => remove(id), unpause: async () => Promise.reject(refusal(500, 'not paused')) }),
+    listVolumes: async () => ({ Volumes: list(['volume']) }),
+    getVolume: (id: string) => ({ remove: () => remove(id) }),
     getNetwork: (id: string) => ({ remove: () => remove(id) }),
   };
   return { docker: fake as unknown as Docker, there };

@@ -1,4 +1,4 @@
-/** Finds containers and networks of runs by their labels, and removes those of one run. */
+/** Finds containers, networks and volumes of runs by their labels, and removes those of one run. */
 import type Docker from 'dockerode';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../model/errors.ts';
@@ -46,7 +46,19 @@ const listNetworks = async (docker: Docker, label: string): Promise<EngineResour
   });
 };
 
-/** A run that has containers or a network in the engine. */
+const listVolumes = async (docker: Docker, label: string): Promise<EngineResource[]> => {
+  const { Volumes } = await call('listing volumes', (abortSignal) => docker.listVolumes({ filters: { label: [label] }, abortSignal }));
+  return (Volumes ?? []).map(({ Name, Labels }): EngineResource => {
+    const name = `the volume ${Name}`;
+    const remove = (): Promise<void> => callUnlessGone(`removing ${name}`, (abortSignal) => docker.getVolume(Name).remove({ abortSignal }));
+    return { name, labels: Labels, remove };
+  });
+};
+
+/** In the order of removal. */
+const LISTS = [listContainers, listNetworks, listVolumes];
+
+/** A run that has something in the engine. */
 export interface EngineRun {
   readonly project: string;
   /** See `owner.ts`. */
@@ -56,7 +68,7 @@ export interface EngineRun {
 
 /** Includes runs whose process has ended. */
 export const listRuns = async (docker: Docker): Promise<EngineRun[]> => {
-  const things = (await Promise.all([listContainers(docker, RUN_LABEL), listNetworks(docker, RUN_LABEL)])).flat();
+  const things = (await Promise.all(LISTS.map((list) => list(docker, RUN_LABEL)))).flat();
   const runs = things.map(({ labels }): [string, EngineRun] => {
     const project = labels[RUN_LABEL] ?? '';
     return [project, { project, owner: labels[OWNER_LABEL] ?? '', kept: labels[KEPT_LABEL] === 'true' }];
@@ -86,7 +98,8 @@ interface RemovalRound {
 /** Repeats until nothing is left: a container that was being created may appear after the first round. */
 const removeEverything = async (docker: Docker, project: string): Promise<void> => {
   for (let round = 1; ; round += 1) {
-    const looks = [await removeOnce(listContainers, docker, project), await removeOnce(listNetworks, docker, project)];
+    const looks: RemovalRound[] = [];
+    for (const list of LISTS) looks.push(await removeOnce(list, docker, project));
     const found = looks.flatMap((look) => look.found);
     if (found.length === 0) return;
     const [cause] = looks.flatMap(({ failures }) => failures);
@@ -103,7 +116,7 @@ export const removeProject = async (docker: Docker, project: string): Promise<vo
     await within(LIMIT, `removing ${project}`, removeEverything(docker, project));
   } catch (cause) {
     throw new InfrastructureError(`not everything of ${project} could be removed: ${messageOf(cause)}`, {
-      hint: `Remove the rest with: docker rm -fv $(docker ps -aq --filter label=${RUN_LABEL}=${project}); docker network rm ${project}`,
+      hint: `Remove the rest with: docker rm -fv $(docker ps -aq --filter label=${RUN_LABEL}=${project}); docker network rm ${project}; docker volume prune -af --filter label=${RUN_LABEL}=${project}`,
       cause,
     });
   }

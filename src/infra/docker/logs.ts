@@ -1,4 +1,6 @@
-/** Decodes the stream in which the engine interleaves a container's stdout and stderr. */
+/** Reads the log of a container, in which the engine interleaves stdout and stderr. */
+import type { Container } from 'dockerode';
+import { call } from './call.ts';
 
 const HEADER = 8;
 
@@ -11,4 +13,9 @@ export const decodeLogs = (stream: Buffer): string => {
     at += HEADER + length;
   }
   return Buffer.concat(parts).toString('utf8');
+};
+
+export const readLog = async (container: Container, name: string): Promise<string> => {
+  const options = { stdout: true, stderr: true, follow: false } as const;
+  return decodeLogs(await call(`reading the log of ${name}`, (abortSignal) => container.logs({ ...options, abortSignal })));
 };

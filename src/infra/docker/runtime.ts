@@ -1,7 +1,8 @@
 /** Docker mode. An idle container owns each network namespace; Toxiproxy and the servers join it. */
+
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import type { Container, ContainerCreateOptions } from 'dockerode';
+import type { Container, ContainerCreateOptions, ContainerInspectInfo } from 'dockerode';
 import { until, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
@@ -10,19 +11,22 @@ import { thisOwner } from '../owner.ts';
 import type { NamespacePlan, NodePlan, ServicePlan } from '../plan.ts';
 import type { ProcessControl } from '../preload.ts';
 import type { Program } from '../programs.ts';
-import { type PauseKind, type ProcessState, type Runtime, THROTTLE_PERIOD } from '../runtime.ts';
+import { KEPT_FILE, type PauseKind, type ProcessState, type Runtime, type Setup, THROTTLE_PERIOD } from '../runtime.ts';
+import { imageOf } from '../stack/project.ts';
+import type { Stack } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
 import { memberOptions, namespaceOptions } from './container-options.ts';
 import { despiteRestart } from './engine.ts';
 import { psColumns } from './engine-kind.ts';
 import { containerHas, copyServiceFiles, readContainerFile, writeContainerFiles } from './files.ts';
 import { type ChosenImage, chooseImage, lastingName, programIn } from './images.ts';
-import { type LabelOptions, networkLabels } from './labels.ts';
+import { type LabelOptions, networkLabels, runLabels } from './labels.ts';
 import { removeProject } from './leftovers.ts';
-import { decodeLogs } from './logs.ts';
+import { readLog } from './logs.ts';
 import { LOOPBACK_ACCESS, type PortAccess, publishedPorts } from './port-access.ts';
 import { CONTROLS_ENVIRONMENT, copyControls, preloadFor, setContainerControl } from './process-controls.ts';
 import { hasSeveralProcesses, processState } from './process-state.ts';
+import { READY_LIMIT, RunningStack } from './running-stack.ts';
 
 /** Microseconds. */
 const CPU_PERIOD = 1_000 * THROTTLE_PERIOD;
@@ -86,6 +90,7 @@ export class DockerRuntime implements Runtime {
   readonly #creations = new Set<Promise<unknown>>();
   /** Aborts the remaining creations when the run ends. */
   readonly #ended = new AbortController();
+  #stack: RunningStack | undefined;
   #disposed = false;
 
   constructor({ docker, reach = LOOPBACK_ACCESS, project, kept, file, say }: DockerRuntimeOptions) {
@@ -141,17 +146,40 @@ export class DockerRuntime implements Runtime {
   }
 
   async startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
+    const inStack = nodes.find(({ stack }) => stack);
+    if (inStack?.stack) await this.#startStack(inStack.stack, await this.#image(inStack.service, signal), signal);
     await Promise.all(
-      nodes.map(async ({ service, namespace, processControls }) => {
-        const wanted = processControls ? { ...service, environment: { ...service.environment, ...CONTROLS_ENVIRONMENT } } : service;
-        const container = await this.#makeMember(wanted, this.#namespace(namespace).container, signal);
-        const preload = processControls ? this.#preloads.get(service.image) : undefined;
-        if (preload) await copyControls(container, preload);
-        await copyServiceFiles(container, service);
-        this.#services.set(service.name, service);
-        await this.#launch(service.name, container, signal);
-      }),
+      nodes
+        .filter(({ stack }) => !stack)
+        .map(async ({ service, namespace, processControls }) => {
+          const wanted = processControls ? { ...service, environment: { ...service.environment, ...CONTROLS_ENVIRONMENT } } : service;
+          const container = await this.#makeMember(wanted, this.#namespace(namespace).container, signal);
+          const preload = processControls ? this.#preloads.get(service.image) : undefined;
+          if (preload) await copyControls(container, preload);
+          await copyServiceFiles(container, service);
+          this.#services.set(service.name, service);
+          await this.#launch(service.name, container, signal);
+        }),
     );
+  }
+
+  async #startStack(stack: Stack, idleImage: string, signal: AbortSignal): Promise<void> {
+    this.#failIfDisposed(`starting ${stack.project.file}`);
+    this.#stack = new RunningStack(this.#docker, stack, { run: this.project, labels: runLabels(this.#labels), idleImage });
+    for (const name of this.#stack.services) {
+      this.#members.set(name, this.#stack.container(name));
+      await this.#image({ image: imageOf(stack.project, name) }, signal);
+    }
+    await this.#stack.up(signal);
+  }
+
+  get stackSetup(): Setup | undefined {
+    const stack = this.#stack;
+    return stack && { run: () => stack.setUpAgain(), limit: READY_LIMIT };
+  }
+
+  #stackOf(node: string): RunningStack | undefined {
+    return this.#stack?.services.includes(node) ? this.#stack : undefined;
   }
 
   async #makeMember(service: ServicePlan, namespace: Container, signal: AbortSignal): Promise<Container> {
@@ -187,7 +215,7 @@ export class DockerRuntime implements Runtime {
     if (this.#disposed) throw new InfrastructureError(`${what}: the run is over`);
   }
 
-  async #image(service: ServicePlan, signal: AbortSignal): Promise<string> {
+  async #image(service: Pick<ServicePlan, 'image'>, signal: AbortSignal): Promise<string> {
     const known = this.#images.get(service.image) ?? chooseImage(this.#docker, service.image, this.#say, signal);
     this.#images.set(service.image, known);
     return (await known).name;
@@ -214,24 +242,36 @@ export class DockerRuntime implements Runtime {
     return '0.0.0.0';
   }
 
+  #inspect(node: string): Promise<ContainerInspectInfo> {
+    return call(`looking at ${node}`, (abortSignal) => this.#member(node).inspect({ abortSignal }));
+  }
+
+  async processId(node: string): Promise<number> {
+    return (await this.#inspect(node)).State.Pid;
+  }
+
+  async ipAddressOf(node: string): Promise<string | undefined> {
+    return this.#stackOf(node)?.ipAddressOf(node);
+  }
+
   async kill(node: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const container = this.#member(node);
-    const pid = async (): Promise<number> =>
-      (await call(`looking at ${node}`, (abortSignal) => container.inspect({ abortSignal }))).State.Pid;
-    const before = await pid();
-    const sent = signal === 'SIGTERM' ? (this.#services.get(node)?.stopSignal ?? signal) : signal;
+    const { State, Config } = await this.#inspect(node);
+    const sent = signal === 'SIGTERM' ? (Config as { StopSignal?: string }).StopSignal || signal : signal;
     await callUnlessGone(`killing ${node}`, (abortSignal) => container.kill({ signal: sent, abortSignal }));
     // We compare process ids instead of waiting for the container: if something has started it again, the wait would not end.
     await until(END_LIMIT, `${node} ending`, async () => {
-      const now = await pid();
-      return now === 0 || now !== before || undefined;
+      const now = await this.processId(node);
+      return now === 0 || now !== State.Pid || undefined;
     });
   }
 
   async pause(node: string, how: PauseKind): Promise<void> {
     const container = this.#member(node);
     if (this.#frozen.has(node)) return;
-    const several = how === 'stop' && (await hasSeveralProcesses(container, node, await this.#columns()));
+    // In a stack, a health check may add a process at any time.
+    const several =
+      how === 'stop' && (this.#stackOf(node) !== undefined || (await hasSeveralProcesses(container, node, await this.#columns())));
     if (several) this.#frozen.add(node);
     if (several || how === 'freeze') await until(STOP_LIMIT, `${node} freezing`, () => freeze(node, container));
     else await call(`stopping ${node}`, (abortSignal) => container.kill({ signal: 'SIGSTOP', abortSignal }));
@@ -285,8 +325,14 @@ export class DockerRuntime implements Runtime {
     await writeContainerFiles(container, [{ ...there, content }]);
   }
 
+  emptyDisk(node: string): Promise<void> {
+    return this.#stackOf(node)?.emptyDisk(node) ?? this.writeFile(node, KEPT_FILE, Buffer.alloc(0));
+  }
+
   async start(node: string): Promise<void> {
     this.#failIfDisposed(`starting ${node}`);
+    const stack = this.#stackOf(node);
+    if (stack) return stack.start(node);
     await call(`starting ${node}`, (abortSignal) => this.#member(node).start({ abortSignal }));
   }
 
@@ -304,19 +350,14 @@ export class DockerRuntime implements Runtime {
   /** If a log cannot be read, its text is the error. */
   async logs(): Promise<ReadonlyMap<string, string>> {
     const read = async ([name, container]: [string, Container]): Promise<[string, string]> => {
-      const log = await this.#log(name, container).catch((error: InfrastructureError) => `[${error.message}]\n`);
+      const log = await readLog(container, name).catch((error: InfrastructureError) => `[${error.message}]\n`);
       return [name, log];
     };
     return new Map(await Promise.all([...this.#members].map(read)));
   }
 
-  async #log(name: string, container: Container): Promise<string> {
-    const options = { stdout: true, stderr: true, follow: false } as const;
-    return decodeLogs(await call(`reading the log of ${name}`, (abortSignal) => container.logs({ ...options, abortSignal })));
-  }
-
   async #lastWords(name: string, container: Container): Promise<string> {
-    const log = await this.#log(name, container);
+    const log = await readLog(container, name);
     return `the container of ${name} ended at once; the last line of its log: ${log.trimEnd().split('\n').at(-1) || 'none'}`;
   }
 
@@ -329,6 +370,7 @@ export class DockerRuntime implements Runtime {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposed = true;
+    await this.#stack?.[Symbol.asyncDispose]();
     await within(CREATIONS_LIMIT, 'creating containers', Promise.allSettled(this.#creations)).catch(() => {});
     this.#ended.abort();
     await using _ = this.#reach;

@@ -1,4 +1,5 @@
 /** Local mode: servers are processes, and each network namespace of the plan is a loopback address. */
+
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { until } from '../../model/deadline.ts';
@@ -10,6 +11,7 @@ import type { NamespacePlan, NodePlan, ServicePlan } from '../plan.ts';
 import { controlsEnvironment, createControls, ownPreload, type ProcessControl, setProcessControl } from '../preload.ts';
 import { cacheFolder, checkLocalMode, ownProgram, type Program } from '../programs.ts';
 import type { ProcessState, Runtime } from '../runtime.ts';
+import { KEPT_FILE } from '../runtime.ts';
 import { makeTempFolder } from '../temp-folder.ts';
 import { removeFolder } from './leftovers.ts';
 import { LoopbackNetwork } from './loopback.ts';
@@ -183,6 +185,10 @@ export class LocalRuntime implements Runtime {
 
   async writeFile(node: string, path: string, content: Buffer): Promise<void> {
     writeFileSync(this.#process(node).path(path), content);
+  }
+
+  emptyDisk(node: string): Promise<void> {
+    return this.writeFile(node, KEPT_FILE, Buffer.alloc(0));
   }
 
   async start(node: string): Promise<void> {

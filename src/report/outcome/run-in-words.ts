@@ -28,7 +28,8 @@ export const reasonOf = ({ verdict, expected, asExpected, checks, outcome, doubt
 const DOUBTS_SHOWN = 10;
 
 /** What `--replay` needs beside the folder: the address of a server that runs already is not stored. */
-export const addedToReplay = ({ topology }: Pick<RunResult, 'topology'>): string => (topology === 'other' ? ' --server … --env …' : '');
+export const addedToReplay = ({ topology, infra }: Pick<RunResult, 'topology' | 'infra'>): string =>
+  topology === 'other' ? ` ${infra === 'docker' ? '--servers' : '--server'} … --env …` : '';
 
 /** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. `replay`: the command that repeats a run. */
 export const storyOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run --replay'): readonly string[] => {

@@ -26,10 +26,10 @@ export const other: StartedKind = {
   clients: otherClients,
   async start({ runtime, plan, signal, withRole, start }) {
     for (const { name, server } of withRole('other'))
-      (server as OtherServer).processIs(async () => ({ id: String(await runtime.processId?.(name)) }));
+      (server as OtherServer).processIs(async () => ({ id: String(await runtime.processId(name)) }));
     await start(plan.nodes.filter(({ role }) => role === 'other'));
     const { setupCommand } = plan;
-    if (!setupCommand) return {};
+    if (!setupCommand) return { setup: runtime.stackSetup };
     const setup = { run: () => runSetup(runtime, setupCommand, signal), limit: SETUP_LIMIT };
     await setup.run();
     return { setup };

@@ -1,4 +1,4 @@
-/** Names of the servers in `--server`, by which `--env` refers to them. */
+/** Names of the servers in `--server` and `--servers`, by which `--env` refers to them. */
 import { UsageError } from '../../model/errors.ts';
 import { isContenderName } from '../../model/scenario.ts';
 
@@ -13,16 +13,25 @@ interface NamedServer {
   readonly value: string;
 }
 
+/** `option`: where the names come from. @throws UsageError */
+export const checkServerNames = (names: readonly string[], option: string): void => {
+  if (names.length > MOST) throw new UsageError(`${option} names ${names.length} servers, and a run has ${MOST} at most`);
+  for (const [index, name] of names.entries()) {
+    if (TAKEN.includes(name) || isContenderName(name))
+      throw new UsageError(`${option}: ${name} means something else in a run`, { hint: 'Choose another name.' });
+    if (names.indexOf(name) < index) throw new UsageError(`${option}: two servers are called ${name}`);
+  }
+};
+
 /** `name=…`. Without a name, the only server is `server`, and several are `server-1`, `server-2`, … @throws UsageError */
 export const namedServers = (texts: readonly string[]): readonly NamedServer[] => {
-  if (texts.length > MOST) throw new UsageError(`--server names ${texts.length} servers, and a run has ${MOST} at most`);
-  const names = new Set<string>();
-  return texts.map((text, index) => {
+  const servers = texts.map((text, index) => {
     const [, name = texts.length === 1 ? 'server' : `server-${index + 1}`, value = text] = NAMED.exec(text.trim()) ?? [];
-    if (TAKEN.includes(name) || isContenderName(name))
-      throw new UsageError(`--server ${text}: ${name} means something else in a run`, { hint: 'Choose another name.' });
-    if (names.has(name)) throw new UsageError(`--server: two servers are called ${name}`);
-    names.add(name);
     return { name, value };
   });
+  checkServerNames(
+    servers.map(({ name }) => name),
+    '--server',
+  );
+  return servers;
 };

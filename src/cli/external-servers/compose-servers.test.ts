@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { projectOf } from '../../infra/stack/stack.fixture.ts';
+import { withConfiguration } from '../configuration/with-configuration.ts';
+import { type RunFlags, withDefaults } from '../run-flags.ts';
+import { stackFor } from './compose-servers.ts';
+import { usersServersIn } from './external-servers.ts';
+
+const serversOf = (services: object, URL: string) => stackFor(projectOf(services), { URL }).servers.map(({ name }) => name);
+const SERVERS = { servers: ['missing.yml'] };
+
+it('takes the services that --env names, or the only one', () => {
+  expect(serversOf({ db_1: {}, db_2: {}, app: {} }, '{db_1},{db_2.host}/app')).toEqual(['db_1', 'db_2']);
+  expect(serversOf({ db: {} }, '{server}')).toEqual(['db']);
+  expect(() => serversOf({ db: {}, app: {} }, '{server}')).toThrow('--env names none of its services');
+});
+
+it.each<[Partial<RunFlags>, string]>([
+  [{}, '--servers missing.yml: there is no such file'],
+  [{ infra: 'local' }, '--servers starts its services in Docker'],
+  [{ server: ['127.0.0.1:1'] }, '--server and --servers both name the servers'],
+])('refuses --servers with %j', (flags, words) => {
+  expect(() => usersServersIn(withDefaults({ ...SERVERS, ...flags }))).toThrow(words);
+});
+
+it('prefers typed servers to configured ones', () => {
+  const merged = (typed: Partial<RunFlags>, flags: Partial<RunFlags>, repeated?: () => 'servers') =>
+    withConfiguration({ flags: typed, command: [] }, { flags, command: [] }, repeated).flags;
+  expect(merged(SERVERS, { server: ['db {port}'], setup: 'init', infra: 'local' })).toEqual(SERVERS);
+  expect(merged({ on: 'single' }, SERVERS)).toEqual({ on: 'single' });
+  expect(merged({}, SERVERS, () => 'servers')).toEqual(SERVERS);
+});
