@@ -194,13 +194,13 @@ const CLOSING_LIMIT: Millis = 200;
 const CLOSING_INTERVAL: Millis = 10;
 
 /** Whether the run has left nothing behind: no timer, no connection, and no process of its program. */
-const isClean = async (): Promise<boolean> => {
+const isClean = async ({ customLock }: Assignment): Promise<boolean> => {
   const isIdle = (): boolean => process.getActiveResourcesInfo().every((resource) => HARMLESS.includes(resource));
   for (let waited = 0; !isIdle(); waited += CLOSING_INTERVAL) {
     if (waited >= CLOSING_LIMIT) return false;
     await pause(CLOSING_INTERVAL);
   }
-  return processTable.statesOfGroup(process.pid).length === 1;
+  return !customLock || processTable.statesOfGroup(process.pid).length === 1;
 };
 
 /** Output goes to another file from now on. The system gives a new file the lowest number that is free. */
@@ -223,7 +223,7 @@ process.on('message', (message: ToContender) => {
     case 'assignment':
       runContender(message).then(
         async () => {
-          if (message.mayStay && (await isClean())) return tell({ type: 'idle' });
+          if (message.mayStay && (await isClean(message))) return tell({ type: 'idle' });
           process.exitCode = 0;
           // This also ends processes that the program has left behind.
           if (message.customLock?.source.kind === 'program') process.kill(-process.pid, 'SIGKILL');

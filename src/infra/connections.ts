@@ -1,10 +1,11 @@
 /** The TCP connections of processes, from /proc or, if there is none (macOS), from `lsof`. */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { procStat } from './proc-stat.ts';
+import { membersOf } from './group-members.ts';
 
 const ESTABLISHED = '01';
 const LISTENING = '0A';
+const STANDARD_STREAMS = 3;
 
 /** `0100007F:1F90` → `127.0.0.1:8080`. An IPv4 address inside an IPv6 one is at its end. */
 const inWords = (address: string): string => {
@@ -24,18 +25,31 @@ const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
   }
 };
 
-const socketsOf = (pid: string): readonly string[] =>
-  orEmpty(() => readdirSync(`/proc/${pid}/fd`)).flatMap((fd) =>
-    orEmpty(() => [/^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? '']),
-  );
+/** Inodes. The standard streams of a program are sockets too, and lead to its contender. */
+const socketsOf = (pid: number): readonly string[] =>
+  orEmpty(() => readdirSync(`/proc/${pid}/fd`))
+    .filter((fd) => Number(fd) >= STANDARD_STREAMS)
+    .flatMap((fd) => orEmpty(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.slice(1) ?? []));
+
+/** A line of /proc/net/tcp: local address, remote address, state and inode. */
+const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)(?: +\S+){5} +(\d+)/gm;
 
 const socketTable = () =>
   ['tcp', 'tcp6']
-    .flatMap((table) => orEmpty(() => readFileSync(`/proc/self/net/${table}`, 'utf8').trim().split('\n').slice(1)))
-    .map((line) => {
-      const [, local = '', remote = '', state, , , , , , inode = ''] = line.trim().split(/\s+/);
-      return { local, remote, state, inode };
-    });
+    .flatMap((table) => orEmpty(() => [...readFileSync(`/proc/self/net/${table}`, 'utf8').matchAll(SOCKET)]))
+    .map(([, local = '', remote = '', state, inode = '']) => ({ local, remote, state, inode }));
+
+let lastTable: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Remote addresses by inode. The kernel's table has thousands of lines after a few runs, and is slow to read. A socket keeps its peer, so the table
+ * is read again only for an unknown socket.
+ */
+const tableWith = (sockets: readonly string[]): ReadonlyMap<string, string> => {
+  if (sockets.every((socket) => lastTable.has(socket))) return lastTable;
+  lastTable = new Map(socketTable().flatMap(({ state, inode, remote }) => (state === ESTABLISHED ? [[inode, remote] as const] : [])));
+  return lastTable;
+};
 
 /** The outgoing connections of all processes, with those that they closed in the last minute (TIME_WAIT). Empty without /proc. */
 export const recentConnections = (): { readonly local: string; readonly remote: string }[] => {
@@ -51,17 +65,10 @@ export const recentConnections = (): { readonly local: string; readonly remote: 
 export type GroupConnections = ReadonlyMap<number, ReadonlySet<string>>;
 
 export const fromProc = (leaders: readonly number[]): GroupConnections => {
-  const addresses = new Map(
-    socketTable().flatMap(({ state, inode, remote }) => (state === ESTABLISHED ? [[inode, inWords(remote)] as const] : [])),
-  );
-  const connected = new Map(leaders.map((leader) => [leader, new Set<string>()]));
-  for (const pid of orEmpty(() => readdirSync('/proc')).filter((name) => /^\d+$/.test(name))) {
-    const group = procStat(Number(pid))?.group ?? 0;
-    const found = Number(pid) === group ? undefined : connected.get(group);
-    if (found) for (const socket of socketsOf(pid)) found.add(addresses.get(socket) ?? '');
-  }
-  for (const found of connected.values()) found.delete('');
-  return connected;
+  const sockets = new Map(leaders.map((leader): [number, string[]] => [leader, []]));
+  for (const [pid, { group }] of membersOf(leaders)) if (pid !== group) sockets.get(group)?.push(...socketsOf(pid));
+  const table = tableWith([...sockets.values()].flat());
+  return new Map([...sockets].map(([leader, own]) => [leader, new Set(own.flatMap((socket) => table.get(socket) ?? []).map(inWords))]));
 };
 
 /** `n127.0.0.1:50000->127.0.0.1:6379`, `n[::1]:50000->[::1]:6379` */

@@ -16,8 +16,8 @@ export interface ProcStat {
   readonly cpu: Millis;
 }
 
-/** The fields after the process name, which is in parentheses and may itself contain spaces and parentheses. See proc(5). */
-const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+/** The first twenty fields after the process name, which is in parentheses and may itself contain spaces and parentheses. See proc(5). */
+const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
 
 /** The CPU time in the content of a `stat` file. */
 export const cpuIn = (stat: string): Millis =>

@@ -1,7 +1,8 @@
 /** Information on the processes of this machine, from /proc or, if there is none (macOS), from `ps`. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { Millis } from '../model/time.ts';
+import { everyPid, membersOf } from './group-members.ts';
 import { procStat } from './proc-stat.ts';
 
 export interface ProcessTable {
@@ -17,8 +18,6 @@ export interface ProcessTable {
   commands(): ReadonlyMap<number, string>;
 }
 
-const everyPid = (): number[] => readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? [Number(name)] : []));
-
 const commandOf = (pid: number): string => {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
@@ -33,16 +32,8 @@ export const fromProc: ProcessTable = {
     return stat?.state === 'Z' ? undefined : stat?.startedAt;
   },
   stateOf: (pid) => procStat(pid)?.state,
-  statesOfGroup: (group) =>
-    everyPid().flatMap((pid) => {
-      const stat = procStat(pid);
-      return stat?.group === group && stat.state !== 'Z' ? [stat.state] : [];
-    }),
-  cpuOfMembers: (leader) =>
-    everyPid().reduce((sum, pid) => {
-      const stat = pid === leader ? undefined : procStat(pid);
-      return stat?.group === leader ? sum + stat.cpu : sum;
-    }, 0),
+  statesOfGroup: (group) => [...membersOf([group]).values()].map(({ state }) => state).filter((state) => state !== 'Z'),
+  cpuOfMembers: (leader) => [...membersOf([leader])].reduce((sum, [pid, { cpu }]) => (pid === leader ? sum : sum + cpu), 0),
   commands: () => new Map(everyPid().map((pid) => [pid, commandOf(pid)])),
 };
 

@@ -41,6 +41,7 @@ export const lookForProgram = (name: string): string | undefined => {
   const [folders, access] = name.endsWith('.jar') ? [[JARS], constants.R_OK] : [programFolders(), constants.X_OK];
   return folders
     .map((folder) => join(folder, name))
+    .filter(existsSync)
     .find((path) => {
       try {
         accessSync(path, access);
@@ -71,14 +72,21 @@ export interface Program {
   readonly remedy: string;
 }
 
+/** By path. Each run asks for them, and each answer starts a process. */
+const versions = new Map<string, string>();
+
 /** Finds a program of this machine. @throws InfrastructureError if it is not installed */
 export const ownProgram = async (name: string): Promise<Program> => {
   const where = findProgram(name);
-  return { where, version: await versionOf(where), remedy: 'Install a newer one, or use --infra docker.' };
+  const version = versions.get(where) ?? (await versionOf(where));
+  versions.set(where, version);
+  return { where, version, remedy: 'Install a newer one, or use --infra docker.' };
 };
 
 /** Files that Docker and Podman put into each container. */
 const CONTAINER_MARKS = ['/.dockerenv', '/run/.containerenv'];
+
+let hasUserNamespaces = false;
 
 /**
  * Checks that local mode works on this machine.
@@ -92,7 +100,8 @@ export const checkLocalMode = async (): Promise<void> => {
   }
   for (const name of LOCAL_MODE) findProgram(name);
   try {
-    await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);
+    if (!hasUserNamespaces) await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);
+    hasUserNamespaces = true;
   } catch (cause) {
     throw new InfrastructureError('local mode needs user namespaces, and `unshare -rm true` fails here', {
       hint: CONTAINER_MARKS.some((file) => existsSync(file))

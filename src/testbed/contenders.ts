@@ -180,6 +180,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   /** By contender: the remote addresses of its programs' connections, as `host:port`. Undefined if this machine does not tell. */
   async connections(): Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined> {
+    // A built-in lock starts no program.
+    if (this.#options.isCustomLock === false) return new Map();
     const living = this.#members.flatMap(({ name, alive, pid }) => (alive && pid !== undefined ? [[name, pid] as const] : []));
     const connected = await connectionsOfGroups(living.map(([, pid]) => pid));
     return connected && new Map(living.map(([name, pid]) => [name, connected.get(pid) ?? new Set()]));
