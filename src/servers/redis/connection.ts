@@ -12,18 +12,22 @@ const RECONNECT: Millis = 20;
 /** ioredis waits for a socket to close even if it is closed already, and its timer keeps this process alive. */
 const CLOSE_LIMIT: Millis = 50;
 
+/** When a lost connection is opened again. `always` takes much CPU time while a server is down. */
+type Reconnects = 'for each command' | 'always';
+
 export class RedisConnection implements Connection {
   readonly #redis: Redis;
   readonly #name: string;
   #ends = 0;
+  #isDisposed = false;
 
-  constructor(name: string, address: Endpoint) {
+  constructor(name: string, address: Endpoint, reconnects: Reconnects = 'for each command') {
     this.#name = name;
     this.#redis = new Redis({
       ...address,
-      retryStrategy: () => RECONNECT,
-      // A command must not wait until the server is back: it would come too late.
-      enableOfflineQueue: false,
+      retryStrategy: () => (reconnects === 'always' ? RECONNECT : null),
+      // A command must not wait until the server is back: it would come too late. It waits for one attempt to connect at most.
+      enableOfflineQueue: reconnects !== 'always',
       autoResendUnfulfilledCommands: false,
       enableReadyCheck: false,
       // No CLIENT command on connecting: if the connection closes during one, ioredis 5.11 reports it as ready for ever.
@@ -44,12 +48,23 @@ export class RedisConnection implements Connection {
 
   /** @throws InfrastructureError that names the server and the command, after 2 s at the latest */
   async call(command: string, ...words: (string | number)[]): Promise<unknown> {
-    return namedWithin(CALL_LIMIT, `${this.#name} ${command}`, this.#redis.call(command, ...words));
+    return namedWithin(CALL_LIMIT, `${this.#name} ${command}`, this.#send(command, words));
+  }
+
+  /** Commands of one tick share a packet, so that the server and its proxy wake up once. */
+  #send(command: string, words: readonly (string | number)[]): Promise<unknown> {
+    const { status, stream } = this.#redis;
+    if (status === 'end' && !this.#isDisposed) this.#redis.connect().catch(() => {}); // the command fails too
+    if (status === 'ready' && stream.writableCorked === 0) {
+      stream.cork();
+      process.nextTick(() => stream.uncork());
+    }
+    return this.#redis.call(command, ...words);
   }
 
   /** Whether it answers now. */
   async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
-    return within(limit, `${this.#name} PING`, this.#redis.ping(), signal).then(
+    return within(limit, `${this.#name} PING`, this.#send('PING', []), signal).then(
       () => true,
       () => false,
     );
@@ -77,6 +92,7 @@ export class RedisConnection implements Connection {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isDisposed = true;
     this.#redis.disconnect();
   }
 }

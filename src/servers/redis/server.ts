@@ -49,7 +49,7 @@ export class RedisServer extends RedisConnection implements Server {
   readonly #name: string;
   readonly #endpoint: Endpoint;
 
-  constructor(...[name, endpoint]: ConstructorParameters<typeof RedisConnection>) {
+  constructor(name: string, endpoint: Endpoint) {
     super(name, endpoint);
     this.#name = name;
     this.#endpoint = endpoint;
@@ -195,7 +195,8 @@ export class RedisProbe extends RedisConnection implements Probe {
   readonly #server: RedisServer;
 
   constructor(name: string, endpoint: Endpoint, server: RedisServer) {
-    super(name, endpoint);
+    // Proofs need a connection that stood before their command.
+    super(name, endpoint, 'always');
     this.#server = server;
   }
 
