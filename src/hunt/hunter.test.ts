@@ -1,4 +1,5 @@
 /** What a hunt makes of results. The results are handmade here; cli/hunt/ has hunts on real servers. */
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { BROKEN_REDLOCKS } from '../locks/broken-redlocks.ts';
 import type { LockDefinition } from '../model/lock.ts';
@@ -20,11 +21,16 @@ const STANDSTILL = result({ verdict: 'unavailable', mistakes: ['liveness'], asEx
 const huntWith = async (outcomeOf: (run: StoryRun) => RunResult | false, runs = 300, more: Partial<HuntOptions> = {}) => {
   const time = new AbortController();
   const [finds, seeds] = [[] as Find[], [] as string[]];
+  let [running, mostAtOnce] = [0, 0];
   let tally = NOTHING_TRIED;
   const run = async (one: StoryRun): Promise<RunResult | undefined> => {
     if (seeds.length === runs) time.abort();
     if (one.signal.aborted) return undefined;
     seeds.push(one.seed);
+    running += 1;
+    mostAtOnce = Math.max(mostAtOnce, running);
+    await setImmediate();
+    running -= 1;
     return { ...(outcomeOf(one) || OF_ITS_KIND), seed: one.seed };
   };
   const hunting = hunt({
@@ -44,7 +50,7 @@ const huntWith = async (outcomeOf: (run: StoryRun) => RunResult | false, runs = 
     ...more,
   });
   for await (const find of hunting) finds.push(find);
-  return { finds, causes: finds.map(({ cause }) => cause.name), tally, seeds, isTimeOver: time.signal.aborted };
+  return { finds, causes: finds.map(({ cause }) => cause.name), tally, seeds, mostAtOnce, isTimeOver: time.signal.aborted };
 };
 
 const has = ({ story }: StoryRun, kind: string): boolean => faultsOf(story).some((fault) => fault.kind === kind);
@@ -86,8 +92,23 @@ describe('a hunt', () => {
 
   it.each([1, 3, 6, 12])('hands back what it has when time is over after %i runs', async (runs) => {
     const { finds } = await huntWith((run) => !run.lock && THEFT, runs);
-    expect(finds).toMatchObject([{ isShrunk: false }]);
+    expect(finds).toMatchObject([{ isShrunk: false, isCutShort: true }]);
     expect(finds[0]?.count).toBeGreaterThan(0);
+  });
+
+  it('leaves a standstill undecided if time is over before its repeats, and resumes with it', async () => {
+    const first = await huntWith(({ seed }) => seed === 'a-4' && STANDSTILL, 5);
+    expect(first).toMatchObject({ finds: [], tally: { unconfirmed: 0, undecided: [4] } });
+    expect(await huntWith(() => false, 1, { tally: first.tally })).toMatchObject({ seeds: ['a-4'], tally: { undecided: [] } });
+  });
+
+  it('does not call a find cut short that failed too seldom', async () => {
+    const { finds } = await huntWith(({ seed }) => ['a-0', 'a-0-2', 'a-0-3'].includes(seed) && THEFT, 20);
+    expect(finds).toMatchObject([{ count: 3, runs: 4, isShrunk: false, isCutShort: false }]);
+  });
+
+  it.each([1, 2, 3, 4])('makes %i runs at once, and no more', async (jobs) => {
+    expect((await huntWith(stealsWhenStopped, 300, { jobs })).mostAtOnce).toBe(jobs);
   });
 
   it('resumes with the schedules that were cut short, and with its figures', async () => {

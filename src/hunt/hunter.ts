@@ -43,7 +43,9 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
     const { cause } = failure;
     const find = await investigate(failure, options);
     if (find === 'shared' || (cause.dependsOnTime && !find.isRepeatable)) {
-      search.dismiss(find === 'shared' ? 'shared' : 'unconfirmed');
+      if (find === 'shared') search.dismiss('shared');
+      else if (find.isCutShort) search.postpone(failure);
+      else search.dismiss('unconfirmed');
       continue;
     }
     const finds = [...(pending.get(cause) ?? []), find];
@@ -60,12 +62,17 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
 export const withLockOptions = (story: Story, options: Readonly<Record<string, string>>): Story =>
   Object.keys(options).length === 0 ? story : { ...story, options: { ...story.options, ...options } };
 
+interface DrawnFailure extends Failure {
+  /** The number of its schedule. */
+  readonly index: number;
+}
+
 /** Draws and runs schedules, several at once. */
 class Search {
   readonly #options: HuntOptions;
   readonly #ignored: Set<string>;
   /** Failures that wait for their investigation. */
-  #failures: Failure[] = [];
+  #failures: DrawnFailure[] = [];
   #tally: Tally;
 
   constructor(options: HuntOptions) {
@@ -75,7 +82,7 @@ class Search {
   }
 
   /** Resolves to the next failure of the lock, or to undefined when the hunt is over. */
-  async next(): Promise<Failure | undefined> {
+  async next(): Promise<DrawnFailure | undefined> {
     if (this.#failures.length > 0) return this.#failures.shift();
     const unfinished = [...this.#tally.unfinished];
     await onWorkers(this.#options.jobs, this.#options.signal, async (signal, stop) => {
@@ -96,6 +103,12 @@ class Search {
     this.#update({ ...this.#tally, [reason]: this.#tally[reason] + 1 });
   }
 
+  /** Leaves a failure to the hunt that resumes this one. */
+  postpone({ index }: DrawnFailure): void {
+    const { unfinished, undecided } = this.#tally;
+    this.#update({ ...this.#tally, unfinished: [index, ...unfinished], undecided: [...undecided, index] });
+  }
+
   #deal(): number {
     const { next, unfinished } = this.#tally;
     this.#tally = { ...this.#tally, next: next + 1, unfinished: [...unfinished, next] };
@@ -109,9 +122,11 @@ class Search {
     const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
     if (!result) return;
     const nearest = result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
-    this.#update({ ...withRun(this.#tally, schedule, result, nearest), unfinished: this.#tally.unfinished.filter((one) => one !== index) });
+    const tally = withRun(this.#tally, schedule, result, nearest);
+    const isOther = (one: number): boolean => one !== index;
+    this.#update({ ...tally, unfinished: tally.unfinished.filter(isOther), undecided: tally.undecided.filter(isOther) });
     const cause = causeOf(result, scope);
-    if (cause && !this.#ignored.has(cause.name)) this.#failures.push({ story, result, cause });
+    if (cause && !this.#ignored.has(cause.name)) this.#failures.push({ story, result, cause, index });
     else runner.discard(result);
   }
 

@@ -36,8 +36,9 @@ export interface Find extends Failure {
   readonly count: number;
   readonly runs: number;
   readonly isRepeatable: boolean;
-  /** Shrinking was not cut short. */
   readonly isShrunk: boolean;
+  /** Time was over before the investigation was. */
+  readonly isCutShort: boolean;
   /** Our own lock, if it was run on this story and did not fail in this way. */
   readonly survivor?: string;
 }
@@ -54,13 +55,17 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   const trials = new Trials(failure, options);
   doing(`${failure.cause.name}: running it again`);
   const race = contentionAlone(failure.story);
-  const [mayBeRace, failsEachTime] = await Promise.all([
-    failure.story.steps.length > 0 && runner.canRun(race) && trials.repeat(race, 1, 1),
-    trials.repeat(failure.story, REPEATS, REPEATS),
-  ]);
+  const racing = failure.story.steps.length > 0 && runner.canRun(race) && trials.repeat(race, 1, 1);
+  // The repeats may need every job.
+  if (jobs <= REPEATS) await racing;
+  const [mayBeRace, failsEachTime] = await Promise.all([racing, trials.repeat(failure.story, REPEATS, REPEATS)]);
   const isRace = mayBeRace && (await trials.repeat(race, REPEATS - 1, REPEATS - 1));
   const start = isRace ? race : failure.story;
-  if (!isRace && !failsEachTime) return trials.findOf(start);
+  if (!isRace && !failsEachTime) {
+    const find = trials.findOf(start);
+    // If no repeat passed, time was over.
+    return { ...find, isCutShort: find.count === find.runs };
+  }
   if ((await trials.control(start)) === 'fails') return 'shared';
   const smaller = await shrink(start, {
     jobs,
@@ -71,7 +76,7 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   });
   // Three lucky runs may have made the story too small. Then an earlier one is the find.
   for (const story of [...smaller.toReversed(), start]) {
-    const uncounted = trials.findOf(story);
+    const uncounted = { ...trials.findOf(story), isCutShort: true };
     if (signal.aborted) return uncounted;
     doing(`${failure.cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
     trials.reset(story);
@@ -103,7 +108,15 @@ class Trials {
 
   findOf(story: Story): Find {
     const score = this.#scoreOf(story);
-    return { story, cause: this.#failure.cause, name: this.#name, ...score, isRepeatable: score.count >= REPEATS, isShrunk: false };
+    return {
+      story,
+      cause: this.#failure.cause,
+      name: this.#name,
+      ...score,
+      isRepeatable: score.count >= REPEATS,
+      isShrunk: false,
+      isCutShort: false,
+    };
   }
 
   /** Forgets the earlier runs of a story. It was chosen because they failed, so that they would bias its rate. */

@@ -6,12 +6,13 @@ import { type NearestCall, nearerOf } from './nearest-call.ts';
 import { combinationsIn, type Schedule } from './schedule.ts';
 
 const count = z.number().int().nonnegative().default(0);
+const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
 
 export const tallySchema = z.object({
   /** The number of the next schedule. */
   next: count,
   /** Schedules before `next` whose runs were cut short. They come first. */
-  unfinished: z.array(z.number().int().nonnegative()).default([]),
+  unfinished: scheduleNumbers,
   runs: count,
   /** Runs that proved something. */
   judged: count,
@@ -19,6 +20,8 @@ export const tallySchema = z.object({
   shared: count,
   /** Failures that a busy machine can cause, and that did not happen again. */
   unconfirmed: count,
+  /** Schedules with such a failure that there was no time to repeat. They are `unfinished` too. */
+  undecided: scheduleNumbers,
   /** The combinations of judged runs. */
   tried: z.array(z.string()).default([]),
   nearest: z.object({ apart: z.number().optional(), servers: z.number().optional() }).default({}),

@@ -8,20 +8,19 @@ import { storyOf } from '../../hunt/schedule-story.ts';
 import { planStory } from '../../hunt/story-runner.ts';
 import { NOTHING_TRIED } from '../../hunt/tally.ts';
 import { LOCKS } from '../../locks/catalogue.ts';
-import { EXIT, UsageError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { sourceInWords } from '../../planning/custom-lock-definition.ts';
 import { findByName } from '../../planning/find-by-name.ts';
 import { planRun } from '../../planning/plan-run.ts';
-import { combineExitCodes } from '../../verdict/exit-code.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourceOf } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
-import { exitCodeOf, handBack } from '../hunt/hand-back.ts';
+import { handBack } from '../hunt/hand-back.ts';
 import { type HuntBed, onHuntBed, type TimedFlags, withHuntOptions } from '../hunt/hunt-bed.ts';
-import { progressInWords, summaryAsData, summaryInWords, type WrittenFind } from '../hunt/hunt-report.ts';
+import { exitCodeOfHunt, progressInWords, summaryAsData, summaryInWords, type WrittenFind } from '../hunt/hunt-report.ts';
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
 import { nameAndValue, names, offering, oneOf, wholeNumber } from '../options.ts';
 import { terminalOptions } from '../output/terminal.ts';
@@ -96,8 +95,7 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
   }
   const summary = { seed, tally, known, finds };
   process.stdout.write(flags.json ? `${JSON.stringify(summaryAsData(summary), null, 2)}\n` : summaryInWords(summary, terminalOptions()));
-  if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
-  return tally.judged > (stored?.tally.judged ?? 0) ? EXIT.asExpected : EXIT.inconclusive;
+  return exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
 };
 
 /** `command`: a lock's program, as it stood behind `--`. `run`: the command whose options a configuration has. */

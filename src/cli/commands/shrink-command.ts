@@ -9,9 +9,9 @@ import type { Scenario, Story } from '../../model/scenario.ts';
 import type { RunPlan } from '../../planning/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
-import { exitCodeOf, handBack } from '../hunt/hand-back.ts';
+import { handBack } from '../hunt/hand-back.ts';
 import { type HuntBed, onHuntBed, type TimedFlags, withHuntOptions } from '../hunt/hunt-bed.ts';
-import { findAsData, rateInWords } from '../hunt/hunt-report.ts';
+import { exitCodeOf, findAsData, rateInWords } from '../hunt/hunt-report.ts';
 import { anyText, offering, RUN_FOLDERS } from '../options.ts';
 import { withDefaults } from '../run-flags.ts';
 import { folderOf, selectReplay, serverOptionOf } from '../selection/replay.ts';
@@ -33,7 +33,7 @@ const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<n
   if (bed.flags.json) process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
   else if (finds.length === 0)
     process.stdout.write(
-      bed.signal.aborted ? ' Ended before the run was repeated.\n' : ` ${rateInWords(find)} That is too seldom to shrink it.\n`,
+      find.isCutShort ? ' Ended before the run was repeated.\n' : ` ${rateInWords(find)} That is too seldom to shrink it.\n`,
     );
   return find.isRepeatable ? exitCodeOf(find) : EXIT.inconclusive;
 };

@@ -3,7 +3,6 @@ import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Find } from '../../hunt/investigate.ts';
 import { writeScenario } from '../../hunt/write-scenario.ts';
-import { EXIT } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { shellWords } from '../../report/text/shell-words.ts';
@@ -11,7 +10,7 @@ import { writeIn } from '../../run/folder.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';
-import { findInWords, rateInWords, type WrittenFind } from './hunt-report.ts';
+import { blanksInWords, findInWords, rateInWords, type WrittenFind } from './hunt-report.ts';
 
 export const handBack = async (find: Find, { runner, flags, progress }: HuntBed): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
@@ -19,17 +18,23 @@ export const handBack = async (find: Find, { runner, flags, progress }: HuntBed)
   runner.keep(result);
   const file = unusedFile(name);
   const command = shellWords(['npx', 'redlock-chaos', 'run', `./${file}`, ...optionsFor(lock, flags)]);
+  const blanks = topology === 'other' ? Object.keys(flags.env ?? {}) : [];
   const scenario = { name, sentence: cause.sentence, story: result.outcome.join('\n'), stories: { [topology]: story } };
-  writeIn('.', file, writeScenario(scenario, [`Found by redlock-chaos. ${rateInWords(find)}`, escapeText(command)]));
-  const written = { ...find, file, command, folder: relative('.', result.folder) };
+  writeIn(
+    '.',
+    file,
+    writeScenario(scenario, [
+      `Found by redlock-chaos. ${rateInWords(find)}`,
+      ...[command, ...blanksInWords(blanks)].map((line) => escapeText(line)),
+    ]),
+  );
+  const written = { ...find, file, command, blanks, folder: relative('.', result.folder) };
   progress.say(`${cause.name}: wrote ${file}`);
   if (flags.json) return written;
   const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {});
   progress.aside(() => process.stdout.write(`${report}\n\n${findInWords(written, terminalOptions())}`));
   return written;
 };
-
-export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXIT.unavailable : EXIT.violated);
 
 /** The user may have edited an earlier find. */
 const unusedFile = (name: string): string => {

@@ -1,10 +1,12 @@
-/** What a hunt says: its progress, each find, and a summary. */
+/** What a hunt says: its progress, each find, a summary, and its exit code. */
 import type { Find } from '../../hunt/investigate.ts';
 import type { NearestCall } from '../../hunt/nearest-call.ts';
 import type { Tally } from '../../hunt/tally.ts';
-import { duration, plural } from '../../model/phrases.ts';
+import { EXIT } from '../../model/errors.ts';
+import { duration, list, plural } from '../../model/phrases.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
 import { wrap } from '../../report/text/wrap.ts';
+import { combineExitCodes } from '../../verdict/exit-code.ts';
 
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
@@ -24,22 +26,28 @@ export interface WrittenFind extends Find {
   readonly file: string;
   /** The command that runs the file. */
   readonly command: string;
+  /** Variables whose values the command leaves out, since they may be secret. */
+  readonly blanks: readonly string[];
   /** The folder of its run, from the working folder. */
   readonly folder: string;
 }
 
+export const blanksInWords = (blanks: readonly string[]): string[] =>
+  blanks.length === 0 ? [] : [`Replace … with what you gave to --env for ${list(blanks)}. Values may be secret, and are not stored.`];
+
 export const findInWords = (find: WrittenFind, options: TerminalOptions): string => {
-  const { cause, story, file, command, folder, isRepeatable, isShrunk } = find;
+  const { cause, story, file, command, folder, blanks, isCutShort, isShrunk } = find;
   const style = styleOf(options);
   const size = `${plural(story.steps.length, 'step')}, ${plural(story.workload.contenders, 'contender')}`;
   return [
     ` ${style.red(style.fail)} ${cause.name}: ${cause.sentence}`,
-    `   ${rateInWords(find)}${isShrunk ? '' : isRepeatable ? ' Shrinking was cut short.' : ' It is not shrunk.'}`,
+    `   ${rateInWords(find)}${isShrunk ? '' : isCutShort ? ' There was no time to finish shrinking it.' : ' That is too seldom to shrink it.'}`,
     ...(cause.name === 'standstill'
       ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`]
       : []),
     `   Scenario  ${style.text(file)}   ${size}`,
     `   Again     ${style.text(command)}`,
+    ...blanksInWords(blanks).map((line) => `             ${style.text(line)}`),
     `   ${isShrunk ? 'Report    npx redlock-chaos report' : 'Shrink    npx redlock-chaos shrink'} ${style.text(folder)}`,
     '\n',
   ].join('\n');
@@ -53,15 +61,17 @@ export interface HuntSummary {
 }
 
 export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, options: TerminalOptions): string => {
-  const { runs, judged, shared, unconfirmed, tried, nearest, doubt } = tally;
+  const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt } = tally;
   const style = styleOf(options);
-  const outcome = finds.length > 0 ? plural(finds.length, 'find') : judged > 0 ? 'Nothing found' : 'No answer';
+  const outcome = finds.length > 0 ? plural(finds.length, 'find') : judged > 0 && undecided.length === 0 ? 'Nothing found' : 'No answer';
   const sentences = [
     `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They tried ${tried.length} of ${known} combinations of moment, fault and duration.`,
     finds.length === 0 && nearestInWords(nearest) && `Nearest call in a safe run: ${nearestInWords(nearest)}.`,
     shared > 0 &&
       `In ${plural(shared, 'run')} the lock failed as the built-in lock of its kind does, such as with a holder that is stopped past its lease. --any-failure shows such a run.`,
     unconfirmed > 0 && `${plural(unconfirmed, 'failure')} that a busy machine can cause could not be repeated.`,
+    undecided.length > 0 &&
+      `There was no time to repeat ${plural(undecided.length, 'failure')} that the lock or a busy machine may have caused. --resume begins there.`,
     judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
     runs === 0 && 'It ended before its first run did.',
     finds.length === 0 &&
@@ -69,6 +79,14 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
       'A hunt cannot prove that a lock is safe, and leaves Redis failovers and lost disks to `run`. To go on, add --resume.',
   ];
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
+};
+
+export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXIT.unavailable : EXIT.violated);
+
+/** `before`: the tally with which the hunt was resumed. */
+export const exitCodeOfHunt = ({ tally, finds }: HuntSummary, before: Tally): number => {
+  if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
+  return tally.judged > before.judged && tally.undecided.length === 0 ? EXIT.asExpected : EXIT.inconclusive;
 };
 
 /** For `--json`. */
@@ -86,7 +104,7 @@ export const findAsData = ({ cause, file, command, folder, story, count, runs, i
 
 export const summaryAsData = ({
   seed,
-  tally: { runs, judged, shared, unconfirmed, tried, nearest },
+  tally: { runs, judged, shared, unconfirmed, undecided, tried, nearest },
   known,
   finds,
 }: HuntSummary): object => ({
@@ -95,6 +113,7 @@ export const summaryAsData = ({
   judged,
   shared,
   unconfirmed,
+  undecided: undecided.length,
   tried: tried.length,
   known,
   nearest,

@@ -1,0 +1,81 @@
+import { describe, expect, it } from 'vitest';
+import { CAUSES, type Cause } from '../../hunt/cause.ts';
+import { NOTHING_TRIED, type Tally } from '../../hunt/tally.ts';
+import { holds } from '../../model/expectation.ts';
+import { result } from '../../report/result.fixture.ts';
+import { exitCodeOfHunt, findInWords, type HuntSummary, summaryInWords, type WrittenFind } from './hunt-report.ts';
+
+const TERMINAL = { width: 110, color: false, unicode: true };
+
+const findOf = (name: string, more: Partial<WrittenFind> = {}): WrittenFind => ({
+  name,
+  cause: CAUSES.find((cause) => cause.name === name) as Cause,
+  story: {
+    workload: { contenders: 2, ttl: 1_000, hold: [1, 1], think: [1, 1], retry: [1, 1] },
+    steps: [],
+    recovery: { grants: 1, within: 1_000 },
+    coverage: { faultsMeetLiveLock: false },
+    expect: holds('nothing happens'),
+  },
+  result: result({}),
+  count: 9,
+  runs: 10,
+  isRepeatable: true,
+  isShrunk: true,
+  isCutShort: false,
+  file: 'find.yaml',
+  command: 'npx redlock-chaos run ./find.yaml',
+  blanks: [],
+  folder: 'runs/1',
+  ...more,
+});
+
+const summaryOf = (tally: Partial<Tally>, causes: readonly string[] = []): HuntSummary => ({
+  seed: 'a',
+  tally: { ...NOTHING_TRIED, runs: 5, judged: 5, ...tally },
+  known: 100,
+  finds: causes.map((name) => findOf(name)),
+});
+
+describe('a find', () => {
+  it('has its cause, its rate, and the commands that go on from it', () => {
+    expect(
+      findInWords(findOf('stolen-key', { survivor: 'single' }), TERMINAL)
+        .trimEnd()
+        .split('\n'),
+    ).toEqual([
+      " ✗ stolen-key: A contender releases or extends another holder's lock.",
+      '   It happened in 9 of 10 runs, and not with the built-in lock single.',
+      '   Scenario  find.yaml   0 steps, 2 contenders',
+      '   Again     npx redlock-chaos run ./find.yaml',
+      '   Report    npx redlock-chaos report runs/1',
+    ]);
+  });
+
+  it.each<[Partial<WrittenFind>, string]>([
+    [{ count: 3, runs: 4, isShrunk: false }, '3 of 4 runs. That is too seldom to shrink it.'],
+    [{ count: 4, runs: 4, isShrunk: false, isCutShort: true }, '4 of 4 runs. There was no time to finish shrinking it.'],
+    [{ blanks: ['URL', 'TOKEN'] }, 'Replace … with what you gave to --env for URL and TOKEN.'],
+  ])('with %j says: %s', (more, words) => {
+    expect(findInWords(findOf('stolen-key', more), TERMINAL)).toContain(words);
+  });
+});
+
+describe('a hunt', () => {
+  it.each([
+    [0, /^ Nothing found in 5 runs with seed a\..*cannot prove/s, summaryOf({})],
+    [0, /^ Nothing found.*1 failure .* could not be repeated/s, summaryOf({ unconfirmed: 1 })],
+    [1, /^ 2 finds in 5 runs/, summaryOf({ undecided: [4] }, ['standstill', 'stolen-key'])],
+    [2, /^ 1 find in 5 runs/, summaryOf({}, ['standstill'])],
+    [3, /^ No answer.*5 runs proved nothing\. The last reason: Nobody asked\./s, summaryOf({ judged: 0, doubt: 'Nobody asked.' })],
+    [3, /^ No answer.*no time to repeat 1 failure/s, summaryOf({ undecided: [4] })],
+  ])('ends with %i and %s', (code, words, summary) => {
+    expect(summaryInWords(summary, TERMINAL)).toMatch(words);
+    expect(exitCodeOfHunt(summary, NOTHING_TRIED)).toBe(code);
+  });
+
+  it('has no answer if it was resumed and judged no further run', () => {
+    const summary = summaryOf({});
+    expect(exitCodeOfHunt(summary, summary.tally)).toBe(3);
+  });
+});
