@@ -103,11 +103,19 @@ export const retriesOf = ({ retries = 2 }: RunFlags): number => {
 /** Default jobs for each processor, and the maximum. Local runs wait for three quarters of their time. A Docker engine starts containers one by one. */
 const USUAL_JOBS = { local: { each: 3, most: 12 }, docker: { each: 1, most: 4 } } as const satisfies Record<Deployment['mode'], unknown>;
 
-/** The default depends on the mode, which is chosen later. External servers are shared, so runs there are made one by one. @throws UsageError */
-export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode']) => number) => {
+/** Runs that wait for a long lease need no processor, but memory for their programs. */
+const MOST_WAITING_JOBS = 12;
+
+/**
+ * The default depends on the mode, which is chosen later. `waiting`: how many runs wait for a long lease. They wait side by side, and leave a job to
+ * the others. External servers are shared, so runs there are made one by one.
+ * @throws UsageError
+ */
+export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => number) => {
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
-  return (mode) => {
+  return (mode, waiting = 0) => {
     const { each, most } = USUAL_JOBS[mode];
-    return jobs ?? (infra === 'external' ? 1 : Math.min(each * availableParallelism(), most));
+    const usual = Math.min(each * availableParallelism(), most);
+    return jobs ?? (infra === 'external' ? 1 : Math.max(usual, Math.min(waiting + 1, MOST_WAITING_JOBS)));
   };
 };

@@ -236,6 +236,8 @@ process.on('message', (message: ToContender) => {
       // The first message of another run. A `stop` for the last one may still have come after `idle`.
       run = new Run();
       return writeOutputTo(message.file);
+    case 'load':
+      return void import('../custom-lock/connect.ts').then(() => tell({ type: 'loaded' }));
     case 'go':
       return run.start();
     case 'gate':

@@ -33,6 +33,8 @@ export type ToContender =
   | Assignment
   /** Writes its output into this file from now on. */
   | { readonly type: 'log'; readonly file: string }
+  /** Loads what a custom lock needs, ahead of any run; answered by `loaded`. */
+  | { readonly type: 'load' }
   /** The workload starts. */
   | { readonly type: 'go' }
   /** Closes or opens a gate; answered by `gate-set` with the same id. A closed `exit` gate opens by itself after `atMost`. */
@@ -57,6 +59,7 @@ export type FromContender =
   | { readonly type: 'ready' }
   /** An event has been written. */
   | { readonly type: 'wrote' }
+  | { readonly type: 'loaded' }
   | { readonly type: 'gate-set'; readonly id: number }
   | { readonly type: 'wall'; readonly id: number; readonly wall: Millis }
   | { readonly type: 'traits'; readonly id: number; readonly traits: ReportedTraits }

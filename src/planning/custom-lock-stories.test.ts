@@ -5,7 +5,7 @@ import type { CustomLock } from '../model/custom-lock.ts';
 import type { Scenario } from '../model/scenario.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { customLockDefinition } from './custom-lock-definition.ts';
-import { comparedLeaseInWords, longLeaseInWords } from './lease-time.ts';
+import { comparedLeaseInWords, longLeaseInWords, waitsForLongLease } from './lease-time.ts';
 import { planRun } from './plan-run.ts';
 
 const TRAITS = { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false };
@@ -45,6 +45,14 @@ describe('what cannot be done to it is refused by name', () => {
   ])('%s', (name, customLock, message) => {
     expect(() => plan(name, customLock)).toThrow(message);
   });
+});
+
+it('waits for a long lease only if that is its own, and the story needs its end', () => {
+  const waiting = (customLock: CustomLock): string[] =>
+    ['baseline', 'pause-holder', 'late-release'].filter((name) => waitsForLongLease(plan(name, customLock)));
+  expect(waiting(program({ ownTtl: 30_000 }))).toEqual(['pause-holder', 'late-release']);
+  expect(waiting(program({ ownTtl: 1_000 }))).toEqual([]);
+  expect(waiting(program())).toEqual([]);
 });
 
 it('is expected to hold, but where no lock could work', () => {

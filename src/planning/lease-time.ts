@@ -17,6 +17,7 @@ interface PlannedRun {
 
 /** Shorter waits are not mentioned. */
 const LONG: Millis = 60_000;
+const MOSTLY_IDLE: Millis = 20_000;
 
 const leaseTime = ({ scenario, topology, story }: PlannedRun): Millis => {
   const general = scenario.stories[topology];
@@ -24,6 +25,12 @@ const leaseTime = ({ scenario, topology, story }: PlannedRun): Millis => {
   const detained = story.steps.reduce((sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0), 0);
   return detained + (isLongWork(story) ? longestHold(story) : (general ? leasesAwaited(general) : 0) * story.workload.ttl);
 };
+
+/** How long a run may wait for a lease that the lock does not let us shorten. */
+export const fixedLeaseTime = (plan: PlannedRun): Millis => (typeof plan.lock.customLock?.traits.ownTtl === 'number' ? leaseTime(plan) : 0);
+
+/** Such a run leaves the machine idle for most of its time. */
+export const waitsForLongLease = (plan: PlannedRun): boolean => fixedLeaseTime(plan) >= MOSTLY_IDLE;
 
 /** Says that `--ttl` has no effect on a lock with a fixed lease. */
 export const fixedLeaseInWords = ([plan]: readonly PlannedRun[], requested: Millis | undefined): string | undefined => {
@@ -48,8 +55,7 @@ export const comparedLeaseInWords = (
 
 /** Names the scenarios that wait long for the lease, and the way out. Undefined if there are none. */
 export const longLeaseInWords = (plans: readonly PlannedRun[]): string | undefined => {
-  const withFixedLease = plans.filter(({ lock }) => typeof lock.customLock?.traits.ownTtl === 'number');
-  const long = withFixedLease.map((plan) => ({ plan, time: leaseTime(plan) })).filter(({ time }) => time >= LONG);
+  const long = plans.map((plan) => ({ plan, time: fixedLeaseTime(plan) })).filter(({ time }) => time >= LONG);
   const [first] = long;
   if (!first) return undefined;
   const { lock, story } = first.plan;

@@ -1,6 +1,7 @@
 /** The process of one contender: its messages, and its end. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import type { FromContender, ToContender } from '../contender/protocol.ts';
 import { markFor } from '../infra/owner.ts';
@@ -129,6 +130,7 @@ export class ContenderProcess {
         this.#notReady(new InfrastructureError(`${this.name}: ${message.message}`));
         break;
       case 'described':
+      case 'loaded':
         break;
       case 'failed':
         this.#count = message.count;
@@ -201,7 +203,30 @@ const takeFromPool = ({ pool, controls, log }: ContenderProcessOptions): ChildPr
   return child;
 };
 
-const start = ({ project, log, environment, controls }: ContenderProcessOptions): ChildProcess => {
+/** Starts up to `count` processes for later runs, one at a time, until it is disposed of. A preflight leaves a processor free for that. */
+export const startSpareContenders = (pool: TestbedPool, project: string, count: number): Disposable => {
+  let left = count;
+  const startNext = (): void => {
+    if (left === 0) return;
+    left -= 1;
+    const child = start({ project, log: devNull, environment: {}, controls: undefined });
+    child.once('error', () => {}); // the run that needs it starts its own, and reports the error
+    if (child.pid === undefined) return;
+    child.once('message', startNext);
+    child.send({ type: 'load' } satisfies ToContender, () => {});
+    pool.keep(child);
+  };
+  startNext();
+  return {
+    [Symbol.dispose]: () => {
+      left = 0;
+    },
+  };
+};
+
+type StartOptions = Pick<ContenderProcessOptions, 'project' | 'log' | 'environment' | 'controls'>;
+
+const start = ({ project, log, environment, controls }: StartOptions): ChildProcess => {
   const { file, options } = programOf('src/contender/main');
   const clockSteps = ['--import', pathToFileURL(programOf('src/contender/clock-steps').file).href];
   const output = openSync(log, 'a');

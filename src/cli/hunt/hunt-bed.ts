@@ -54,10 +54,10 @@ export const onHuntBed = async (
   using progress = new Progress(clock);
   const say = (line: string): void => progress.say(line);
   using interrupt = listenForInterruptOrError(say);
-  const context = { flags, clock, progress, say, signal: interrupt.signal, record: new RunRecord() };
+  await using pool = new TestbedPool(availableParallelism());
+  const context = { flags, clock, progress, say, signal: interrupt.signal, record: new RunRecord(), pool };
   const { cells, compose, deployment } = await prepareRuns(await select(context), context);
   const [cell] = cells as [Cell];
-  await using pool = new TestbedPool(availableParallelism());
   using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
   using deadline = withDeadline(Math.max(0, time - millis(clock.now())), interrupt.signal);
   const jobs = flags.jobs ?? Math.min(jobsIn(deployment.mode), JOBS_EACH_PROCESSOR * availableParallelism());

@@ -46,7 +46,7 @@ const makeAll = async (
   { cells, compose, deployment }: PreparedRuns,
   { trials, retries, jobs, omitsUnfit }: RunSettings,
   output: RunOutput,
-  { flags, clock, progress, signal, record }: CommandContext,
+  { flags, clock, progress, signal, record, pool }: CommandContext,
 ): Promise<ReadonlySet<Cell>> => {
   const { budget, env = {}, keep = 'never', untilViolation } = flags;
   const begun = new Set<Cell>();
@@ -63,6 +63,7 @@ const makeAll = async (
     retries,
     jobs,
     progress,
+    pool,
     finishedCells,
     hasTime,
   } as const;

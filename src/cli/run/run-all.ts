@@ -1,12 +1,17 @@
 /** `redlock-chaos run`, step by step: chooses the runs, prepares and makes them, and reports. */
 import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import type { Source } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { sourceInWords } from '../../planning/custom-lock-definition.ts';
+import { waitsForLongLease } from '../../planning/lease-time.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { Progress } from '../../report/terminal/progress.ts';
+import { newProject } from '../../testbed/choose-mode.ts';
+import { startSpareContenders } from '../../testbed/contender-process.ts';
+import { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { combineExitCodes } from '../../verdict/exit-code.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
 import { loadCustomLock, sourceOf } from '../custom-lock/load-lock.ts';
@@ -48,14 +53,15 @@ export const runAll = async (
   const output = await options.outputOf(flags, { trials, isCustomLock: source !== undefined, aside });
   const say = (line: string): void => progress.say(line);
   using interrupt = listenForInterruptOrError(say);
-  const context: CommandContext = { flags, clock, progress, say, signal: interrupt.signal, record: new RunRecord() };
+  await using pool = new TestbedPool(availableParallelism());
+  const context: CommandContext = { flags, clock, progress, say, signal: interrupt.signal, record: new RunRecord(), pool };
   try {
     const selection = await chooseRuns(scenarios, source, context);
     const prepared = await prepareRuns({ ...selection, cells: baseline.applyTo(selection.cells) }, context);
     const settings = {
       trials,
       retries,
-      jobs: jobsIn(prepared.deployment.mode),
+      jobs: jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length),
       earlier,
       omitsUnfit: selection.omitsUnfit || prepared.cells.length > 1,
     };
@@ -71,9 +77,10 @@ export const runAll = async (
 
 /** All that the command line asks for, or the part of it that `--shard` names. A custom lock goes through its preflight here. */
 const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undefined, context: CommandContext): Promise<Selection> => {
-  const { flags, progress, say, signal, record } = context;
+  const { flags, progress, say, signal, record, pool } = context;
   const preflight = async (source: Source, chosen: readonly Scenario[]) => {
     using run = progress.ofRun(sourceInWords(source));
+    using _ = startSpareContenders(pool, newProject(), spareContendersFor(chosen, flags));
     return await loadCustomLock(source, flags, { scenarios: chosen, say, signal, doing: run.doing });
   };
   const requested =
@@ -88,6 +95,10 @@ const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undef
   record.shard = shard;
   return { ...selection, cells };
 };
+
+/** Two for each of the first runs. Contenders on external servers need another environment. */
+const spareContendersFor = (chosen: readonly Scenario[], flags: RunFlags): number =>
+  flags.infra === 'external' ? 0 : 2 * Math.min(chosen.length, jobsOf(flags)(flags.infra === 'local' ? 'local' : 'docker'));
 
 /** Writes the reports, and then removes what is not to be kept. Resolves to the command's exit code. */
 const conclude = async (baseline: Baseline, output: RunOutput, { flags, say, signal, record }: CommandContext): Promise<number> => {

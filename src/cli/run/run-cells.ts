@@ -1,12 +1,12 @@
 /** Makes the runs of all cells, several at once, and yields each result. A run that proved nothing is repeated. */
-import { availableParallelism } from 'node:os';
 import type { Runtime } from '../../infra/runtime.ts';
 import { messageOf } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { fixedLeaseTime } from '../../planning/lease-time.ts';
 import { planRun } from '../../planning/plan-run.ts';
 import type { Progress } from '../../report/terminal/progress.ts';
 import { type ExecuteOptions, execute, keptInWords, writeResult } from '../../run/execute.ts';
-import { TestbedPool } from '../../testbed/testbed-pool.ts';
+import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { concurrently, type ScheduledTask } from '../scheduling/concurrently.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
@@ -21,6 +21,7 @@ export interface CellsOptions extends Pick<ExecuteOptions, 'compose' | 'deployme
   /** How many runs at once. */
   readonly jobs: number;
   readonly progress: Progress;
+  readonly pool: TestbedPool;
   /** Cells that need no more runs. */
   readonly finishedCells: ReadonlySet<Cell>;
   /** Whether there is time for another run of something that was run already. */
@@ -36,8 +37,7 @@ export interface FinishedRun {
 
 /** @throws the error of a run that could not begin. It also ends all other runs. */
 export async function* runCells(cells: readonly Cell[], options: CellsOptions): AsyncGenerator<FinishedRun> {
-  const { trials, retries, jobs, progress, finishedCells, hasTime, ...shared } = options;
-  await using pool = new TestbedPool(availableParallelism());
+  const { trials, retries, jobs, progress, finishedCells, hasTime, pool, ...shared } = options;
   const failed = new AbortController();
   const signal = AbortSignal.any([shared.signal, failed.signal]);
   const task = (cell: Cell, trial: number, index: number): ScheduledTask<FinishedRun | undefined> => {
@@ -77,7 +77,7 @@ export async function* runCells(cells: readonly Cell[], options: CellsOptions): 
     };
     return {
       alone: dependsOnTiming(plan.story),
-      takes: usualTimeOf(scenario.name),
+      takes: usualTimeOf(scenario.name) + fixedLeaseTime(plan),
       work: () =>
         work().catch((error: unknown) => {
           failed.abort(error);

@@ -4,6 +4,7 @@ import type { Clock } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import type { Progress } from '../../report/terminal/progress.ts';
+import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { Cell } from '../selection/selection.ts';
 
@@ -16,6 +17,7 @@ export interface CommandContext {
   /** Aborted when the command must end. */
   readonly signal: AbortSignal;
   readonly record: RunRecord;
+  readonly pool: TestbedPool;
 }
 
 /** The finished and the skipped runs so far. */
