@@ -29,6 +29,9 @@ const tell = (message: FromContender): Promise<void> =>
   });
 
 const CONNECT_AGAIN: Millis = 50;
+/** A program that keeps ending while its server is down is started more slowly after that. The longer its lease, the longer such a fault lasts. */
+const QUICK_STARTS = 10;
+const STARTS_EACH_LEASE = 20;
 /** The longest time that a timer supports. */
 const LONGEST: Millis = 2 ** 31 - 1;
 
@@ -95,6 +98,7 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     if (!definition) throw new Error(`no such lock: ${lock}`);
     return definition.connect({ servers, ttl: workload.ttl, clock, options });
   };
+  if (assignment.customLock && incarnation > QUICK_STARTS) await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
   // At the start of a run all servers are reachable. Later, faults may prevent a connection.
   await using lock = behaviour.late || incarnation > 1 ? await connectWithRetries(connect, lines) : await connect();
   run.lock = lock;

@@ -49,8 +49,10 @@ describe('what cannot be done to it is refused by name', () => {
 
 it('waits for a long lease only if that is its own, and the story needs its end', () => {
   const waiting = (customLock: CustomLock): string[] =>
-    ['baseline', 'pause-holder', 'late-release'].filter((name) => waitsForLongLease(plan(name, customLock)));
-  expect(waiting(program({ ownTtl: 30_000 }))).toEqual(['pause-holder', 'late-release']);
+    ['baseline', 'pause-holder', 'crash-while-acquiring', 'node-crash-majority'].filter((name) =>
+      waitsForLongLease(plan(name, customLock)),
+    );
+  expect(waiting(program({ ownTtl: 30_000 }))).toEqual(['pause-holder', 'crash-while-acquiring', 'node-crash-majority']);
   expect(waiting(program({ ownTtl: 1_000 }))).toEqual([]);
   expect(waiting(program())).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Messages about the lease of a custom lock: how long scenarios wait for it, and whether `--ttl` and `--work` change it. */
 import type { LockDefinition } from '../model/lock.ts';
 import { duration, list } from '../model/phrases.ts';
-import { isLongWork, longestHold, type Scenario, type Story } from '../model/scenario.ts';
+import { faultsOf, isLongWork, longestHold, type Scenario, type Story } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { leasesAwaited } from './story-demands.ts';
@@ -23,7 +23,10 @@ const leaseTime = ({ scenario, topology, story }: PlannedRun): Millis => {
   const general = scenario.stories[topology];
   // If the lock holds, nobody else enters, and the holder is detained for the whole time.
   const detained = story.steps.reduce((sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0), 0);
-  return detained + (isLongWork(story) ? longestHold(story) : (general ? leasesAwaited(general) : 0) * story.workload.ttl);
+  const leavesKey = faultsOf(story).some(({ kind }) => kind === 'kill-contender');
+  const leases = Math.max(general ? leasesAwaited(general) : 0, Number(leavesKey));
+  const standstill = story.expect.kind === 'unavailable' ? story.recovery.within : 0;
+  return detained + standstill + (isLongWork(story) ? longestHold(story) : leases * story.workload.ttl);
 };
 
 /** How long a run may wait for a lease that the lock does not let us shorten. */
