@@ -1,6 +1,6 @@
 /**
  * How long it takes from the command to the scorecard of one's own lock, with an earlier version and with this one, in turn. Both run the
- * scenarios that the earlier one chooses. `npx tsx bench/scorecard.ts FOLDER [rounds]`: the folder has the earlier version, built.
+ * scenarios that the earlier one chooses. `npx tsx bench/scorecard.ts FOLDER [rounds] [servers...]`: the folder has the earlier version, built.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -10,9 +10,13 @@ import { ownLocks } from '../src/cli/own-locks.fixture.ts';
 import { clockFrom, type Millis, millis, newOrigin } from '../src/model/time.ts';
 import type { RunResult } from '../src/model/verdict.ts';
 
-const [earlier = '', rounds = '3'] = process.argv.slice(2);
+const [earlier = '', rounds = '3', ...servers] = process.argv.slice(2);
 const VERSIONS = { earlier: resolve(earlier), now: new URL('..', import.meta.url).pathname };
-const SERVERS = ['single', 'sentinel', 'independent'];
+const PROGRAMS: Readonly<Record<string, string>> = {
+  single: 'worker.py',
+  sentinel: 'worker.py',
+  independent: new URL('redlock-worker.py', import.meta.url).pathname,
+};
 
 interface Measured {
   readonly wall: Millis;
@@ -36,7 +40,7 @@ const cpuIn = (output: string): Millis =>
 const measure = (version: string, on: string, scenarios: readonly string[]): Measured => {
   const command = [process.execPath, join(version, 'dist/bin/redlock-chaos.js'), 'run'];
   const chosen = scenarios.length > 0 ? ['--scenario', scenarios.join()] : [];
-  const words = [...command, ...chosen, '--on', on, '--infra', 'local', '--json', '--', 'python3', 'worker.py'];
+  const words = [...command, ...chosen, '--on', on, '--infra', 'local', '--seed', 'bench', '--json', '--', 'python3', PROGRAMS[on] ?? ''];
   const began = clock.now();
   const { stdout } = spawnSync('sh', ['-c', '"$@" 2>/dev/null; times', 'sh', ...words], {
     cwd: folder,
@@ -53,7 +57,7 @@ const median = (times: readonly Millis[]): number => (times.toSorted((one, other
 
 try {
   spawnSync(process.execPath, [join(VERSIONS.now, 'dist/bin/redlock-chaos.js'), 'init', 'python'], { cwd: folder });
-  for (const on of SERVERS) {
+  for (const on of servers.length > 0 ? servers : Object.keys(PROGRAMS)) {
     const pairs = Array.from({ length: Number(rounds) }, () => {
       const before = measure(VERSIONS.earlier, on, []);
       const now = measure(VERSIONS.now, on, [...before.verdicts.keys()]);
