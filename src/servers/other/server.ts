@@ -16,7 +16,7 @@ const CONNECT_LIMIT: Millis = 2_000;
 class KnockedServer implements Connection {
   protected readonly name: string;
   protected readonly address: Address;
-  /** The knock that the server has answered last. It is tried first. */
+  /** The knock that the server has answered. No other is sent after that: a server that is just starting may get only the other, and never answer it. */
   #style: KnockStyle | undefined;
 
   constructor(name: string, address: Address) {
@@ -30,8 +30,8 @@ class KnockedServer implements Connection {
   }
 
   protected async styles(): Promise<readonly KnockStyle[]> {
-    const all = (await this.greets()) ? [AFTER_GREETING] : WITHOUT_GREETING;
-    return [...new Set([this.#style ?? [], all].flat())];
+    if (this.#style) return [this.#style];
+    return (await this.greets()) ? [AFTER_GREETING] : WITHOUT_GREETING;
   }
 
   async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
