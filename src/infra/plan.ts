@@ -54,6 +54,7 @@ export interface ServicePlan {
   readonly workingDir?: string;
   readonly stopSignal?: string;
   readonly capDrop: readonly string[];
+  readonly capAdd?: readonly string[];
   readonly securityOpt: readonly string[];
   readonly pidsLimit?: number;
   /** Bytes. */

@@ -33,6 +33,7 @@ const service = z.strictObject({
   working_dir: z.string().optional(),
   stop_signal: z.string().optional(),
   cap_drop: z.array(z.string()).default([]),
+  cap_add: z.array(z.string()).optional(),
   security_opt: z.array(z.string()).default([]),
   pids_limit: z.number().int().optional(),
   mem_limit: z

@@ -36,6 +36,7 @@ const servicePlan = (name: string, service: ComposeService, command = service.co
   ...(service.working_dir && { workingDir: service.working_dir }),
   ...(service.stop_signal && { stopSignal: service.stop_signal }),
   capDrop: service.cap_drop,
+  ...(service.cap_add && { capAdd: service.cap_add }),
   securityOpt: service.security_opt,
   ...(service.pids_limit && { pidsLimit: service.pids_limit }),
   ...(service.mem_limit && { memLimit: Number(service.mem_limit.slice(0, -1)) * (BYTES[service.mem_limit.slice(-1)] ?? 1) }),

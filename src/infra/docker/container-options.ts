@@ -21,6 +21,7 @@ const common = (service: ServicePlan, image: string, labels: LabelOptions): Cont
 
 const limits = (service: ServicePlan): ContainerCreateOptions['HostConfig'] => ({
   CapDrop: [...service.capDrop],
+  ...(service.capAdd && { CapAdd: [...service.capAdd] }),
   SecurityOpt: [...service.securityOpt],
   ...(service.pidsLimit && { PidsLimit: service.pidsLimit }),
   ...(service.memLimit && { Memory: service.memLimit }),
