@@ -62,7 +62,8 @@ const onlyOneStops: Story = {
     },
     { name: 'b', when: { on: 'previous' }, let: ['c2'] },
     { name: 'back', when: { on: 'previous', plus: 'ttl' }, heal: ['pause'] },
-    { name: 'over', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, let: [] },
+    // Not the holder's exit: a holder that is told of its loss has left by now.
+    { name: 'over', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, let: [] },
   ],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: true },
