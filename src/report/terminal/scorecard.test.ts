@@ -182,3 +182,9 @@ it('names no folder that is about to be removed', () => {
   const cardOf = (keepsOnlyFailed: boolean) => renderScorecard([SAFE, SAFE], [], { keepsOnlyFailed }, PLAIN);
   expect([cardOf(false), cardOf(true)].map((text) => text.includes('redlock-chaos check'))).toEqual([true, false]);
 });
+
+it('recommends no consensus system against an overrun', () => {
+  const overrun: Finding = { check: 'mutual-exclusion', class: 'overrun', text: '', contenders: [], lines: [1, 2], counts: true };
+  const checks = [{ ...check('mutual-exclusion', 'fail', '', ''), findings: [overrun] }];
+  expect(card([{ ...OF_ITS_KIND, checks }])).toContain('use a fencing token that the resource checks.');
+});

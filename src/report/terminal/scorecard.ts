@@ -1,8 +1,10 @@
 /** The result of a custom lock: its own mistakes with what to change, and then what happens to every lock of its kind. */
+
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { decisiveOverlap } from '../../verdict/why.ts';
 import { adviceFor, commonFailuresInWords, failsForEveryLockOfItsKind } from '../outcome/own-mistakes.ts';
 import { type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
@@ -162,6 +164,9 @@ const titledList = (title: string, names: readonly string[], paint: (text: strin
 /** `etcd-single` is one server of a consensus system. */
 const isConsensus = ({ result: { topology } }: ScoredRun): boolean => isReplicatedQuorum({ topology: topology.replace('-single', '') });
 
+/** No server can keep a holder from outstaying its lease. */
+const isOverrun = ({ result }: ScoredRun): boolean => decisiveOverlap(result.checks)?.class === 'overrun';
+
 interface Unsolved {
   /** Failures for which there is no advice on what to change. */
   readonly failed: readonly ScoredRun[];
@@ -173,7 +178,7 @@ const fencingAdvice = (unsafe: readonly ScoredRun[]): string[] =>
   unsafe.length === 0
     ? []
     : [
-        `Where no lock of this kind is safe, use a fencing token that the resource checks${unsafe.some(isConsensus) ? '' : ', or a lock on a consensus system'}.`,
+        `Where no lock of this kind is safe, use a fencing token that the resource checks${unsafe.some(isConsensus) || unsafe.every(isOverrun) ? '' : ', or a lock on a consensus system'}.`,
       ];
 
 const helpFor = ({ failed, unproved }: Unsolved, style: Style): string[] => [
