@@ -1,6 +1,6 @@
 # The one description of the servers: names, images, settings, links. `redlock-chaos` reads this file and starts the servers that
 # a scenario needs. `docker compose up` starts the servers of Redis and Sentinel, with each source of traffic in a pod of its own, and
-# others with `--profile etcd`, `postgresql`, `zookeeper`, `consul` or `cluster`.
+# others with `--profile etcd`, `postgresql`, `zookeeper`, `consul`, `kubernetes` or `cluster`.
 #
 # Pod: one network namespace, owned by a container that does nothing, with a Toxiproxy inside. Processes of a pod know a node by
 # its name, the name leads to the pod's own Toxiproxy, and so each link (who asks → which node) is a proxy of its own.
@@ -154,7 +154,7 @@ services:
   nodes:
     <<: *pod
     labels: { redlock-chaos.role: pod }
-    ports: ["127.0.0.1::18474", "127.0.0.1::16400", "127.0.0.1::16401", "127.0.0.1::16402", "127.0.0.1::16403", "127.0.0.1::16404", "127.0.0.1::16405", "127.0.0.1::16410", "127.0.0.1::16434", "127.0.0.1::16435", "127.0.0.1::16436", "127.0.0.1::16437", "127.0.0.1::16438", "127.0.0.1::16439", "127.0.0.1::16450", "127.0.0.1::16480", "127.0.0.1::16481", "127.0.0.1::16482", "127.0.0.1::16483", "127.0.0.1::17401", "127.0.0.1::17402", "127.0.0.1::17403", "127.0.0.1::17404", "127.0.0.1::17405", "127.0.0.1::17410", "127.0.0.1::17434", "127.0.0.1::17435", "127.0.0.1::17436", "127.0.0.1::17437", "127.0.0.1::17438", "127.0.0.1::17439", "127.0.0.1::17450", "127.0.0.1::17480", "127.0.0.1::17481", "127.0.0.1::17482", "127.0.0.1::17483"]
+    ports: ["127.0.0.1::18474", "127.0.0.1::16400", "127.0.0.1::16401", "127.0.0.1::16402", "127.0.0.1::16403", "127.0.0.1::16404", "127.0.0.1::16405", "127.0.0.1::16410", "127.0.0.1::16434", "127.0.0.1::16435", "127.0.0.1::16436", "127.0.0.1::16437", "127.0.0.1::16438", "127.0.0.1::16439", "127.0.0.1::16450", "127.0.0.1::16480", "127.0.0.1::16481", "127.0.0.1::16482", "127.0.0.1::16483", "127.0.0.1::17401", "127.0.0.1::17402", "127.0.0.1::17403", "127.0.0.1::17404", "127.0.0.1::17405", "127.0.0.1::17410", "127.0.0.1::17434", "127.0.0.1::17435", "127.0.0.1::17436", "127.0.0.1::17437", "127.0.0.1::17438", "127.0.0.1::17439", "127.0.0.1::17450", "127.0.0.1::16414", "127.0.0.1::16415", "127.0.0.1::17415", "127.0.0.1::17480", "127.0.0.1::17481", "127.0.0.1::17482", "127.0.0.1::17483"]
   toxiproxy-nodes:
     <<: *toxiproxy
     network_mode: service:nodes
@@ -571,8 +571,49 @@ services:
     profiles: [consul]
     command: [-hcl, *consul-settings, -hcl, 'bootstrap = true node_name = "consul-0" ports { http = 16480 server = 16490 serf_lan = 16500 }']
 
-# The links of each pod, in the form of Toxiproxy's own configuration: `<who asks>><node>`.
+  # An API server of Kubernetes on an etcd of its own. The public image has no shell to make a key for service accounts, so the key of the server's own
+  # certificate is used. Its program has a file capability, and does not start without it. Objects may be in namespaces that nobody has created.
+  kube-etcd:
+    <<: *etcd
+    network_mode: service:nodes
+    labels: { redlock-chaos.role: api-store, redlock-chaos.port: "16414" }
+    profiles: [kubernetes]
+    command: [etcd, --data-dir, data, --listen-client-urls, "http://${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:16414", --advertise-client-urls, "http://${REDLOCK_CHAOS_ADDRESS:-127.0.0.1}:16414", --listen-peer-urls, "http://${REDLOCK_CHAOS_ADDRESS:-127.0.0.1}:16424", --heartbeat-interval, "50", --election-timeout, "250", --unsafe-no-fsync]
+  kube-apiserver:
+    <<: *process
+    image: ${KUBE_APISERVER_IMAGE:-registry.k8s.io/kube-apiserver:v1.34.3}
+    network_mode: service:nodes
+    labels: { redlock-chaos.role: api-server, redlock-chaos.port: "16415" }
+    profiles: [kubernetes]
+    cap_add: [NET_BIND_SERVICE]
+    mem_limit: 1g
+    environment: { GOMAXPROCS: 2, GOGC: 200 }
+    configs: [{ source: kube-tokens, target: /tmp/tokens.csv }]
+    entrypoint: [kube-apiserver]
+    command:
+      - --etcd-servers=http://${REDLOCK_CHAOS_ADDRESS:-127.0.0.1}:16414
+      - --bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}
+      - --advertise-address=${REDLOCK_CHAOS_ADDRESS:-127.0.0.1}
+      - --secure-port=16415
+      - --cert-dir=certificates
+      - --token-auth-file=tokens.csv
+      - --anonymous-auth=false
+      - --authorization-mode=AlwaysAllow
+      - --service-account-issuer=https://localhost
+      - --service-account-key-file=certificates/apiserver.key
+      - --service-account-signing-key-file=certificates/apiserver.key
+      - --service-cluster-ip-range=10.0.0.0/24
+      - --disable-admission-plugins=ServiceAccount,NamespaceLifecycle
+      - --endpoint-reconciler-type=none
+      - --enable-priority-and-fairness=false
+      - --watch-cache=false
+      - --shutdown-send-retry-after=true
+
 configs:
+  kube-tokens:
+    content: redlock-chaos,admin,1,system:masters
+
+  # The links of each pod, in the form of Toxiproxy's own configuration: `<who asks>><node>`.
   links-nodes:
     content: |
       [
@@ -594,6 +635,7 @@ configs:
         {"name": "cluster-2>cluster-5", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:6438", "upstream": "nodes:16438", "enabled": true},
         {"name": "cluster-3>cluster-6", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:6439", "upstream": "nodes:16439", "enabled": true},
         {"name": "contenders>etcd-0", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17410", "upstream": "nodes:16410", "enabled": true},
+        {"name": "contenders>kube-apiserver", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17415", "upstream": "nodes:16415", "enabled": true},
         {"name": "contenders>zookeeper-0", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17450", "upstream": "nodes:16450", "enabled": true},
         {"name": "contenders>consul-0", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17480", "upstream": "nodes:16480", "enabled": true},
         {"name": "contenders>consul-1", "listen": "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}:17481", "upstream": "nodes:16481", "enabled": true},

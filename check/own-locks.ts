@@ -14,6 +14,8 @@ import { runCommand } from './run-command.ts';
 const COMMAND = resolve('dist/bin/redlock-chaos.js');
 /** Those that have tests. Each builds by itself, and most wait for a registry. */
 const LANGUAGES = [
+  'leader-election', // takes longest
+  'leader-election-python',
   'python',
   'node',
   'module',
@@ -30,6 +32,9 @@ const LANGUAGES = [
   'predis',
 ];
 
+/** Go builds client-go faster without optimisation and debug information. */
+const QUICK_BUILD = { GOFLAGS: `${process.env['GOFLAGS'] ?? ''} '-gcflags=all=-N -l -dwarf=false'`, GOGC: '400', CGO_ENABLED: '0' };
+
 export const makeOwnLock = async (language: string): Promise<void> => {
   const folder = join(ownLocks(), language);
   if (existsSync(folder)) return;
@@ -38,8 +43,8 @@ export const makeOwnLock = async (language: string): Promise<void> => {
   mkdirSync(half, { recursive: true });
   // Not into the machine's own Python, and not into the project's own node_modules.
   const prepare = STARTERS[language]?.prepare.replace('pip install', 'pip install --quiet --target lib') ?? '';
-  const script = `echo '{}' >package.json && "${process.execPath}" "${COMMAND}" init ${language} && { ${prepare}; }`;
-  const { ok, output } = await runCommand(['sh', '-c', `cd "${half}" && ${script}`]);
+  const script = `echo '{}' >package.json && "${process.execPath}" "${COMMAND}" init ${language} && { ${prepare}\n}`;
+  const { ok, output } = await runCommand(['sh', '-c', `cd "${half}" && ${script}`], QUICK_BUILD);
   if (ok) renameSync(half, folder);
   else say(`${language} is left out: ${output.trimEnd().split('\n').at(-1)}`);
 };

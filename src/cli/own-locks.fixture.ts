@@ -31,6 +31,8 @@ export type StarterName =
   | 'postgres'
   | 'zookeeper'
   | 'consul'
+  | 'leader-election'
+  | 'leader-election-python'
   | 'php'
   | 'predis';
 
@@ -49,6 +51,8 @@ export const ownLock = (language: StarterName): StarterLock => {
     zookeeper: ['--', 'python3', placeOf(language, 'worker.py')],
     go: ['--', placeOf(language, 'worker')],
     etcd: ['--', placeOf(language, 'worker')],
+    'leader-election': ['--', placeOf(language, 'worker')],
+    'leader-election-python': ['--', 'python3', placeOf(language, 'worker.py')],
     java: [
       '--',
       'java',

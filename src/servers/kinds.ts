@@ -3,6 +3,7 @@ import { ARRANGEMENTS, type NodeRole, type TopologyKind } from '../model/topolog
 import { consul } from './consul/kind.ts';
 import { etcd } from './etcd/kind.ts';
 import type { ClientSupport, ConnectedKind, ServerKind, StartedKind } from './kind.ts';
+import { kubernetes } from './kubernetes/kind.ts';
 import { other } from './other/kind.ts';
 import { postgresql } from './postgresql/kind.ts';
 import { pgbouncer } from './postgresql/pgbouncer.ts';
@@ -11,7 +12,7 @@ import { redisCluster } from './redis-cluster/kind.ts';
 import { zookeeper } from './zookeeper/kind.ts';
 
 /** Those that we start without a command of the user. */
-export const KINDS: readonly ServerKind[] = [redis, redisCluster, etcd, postgresql, pgbouncer, zookeeper, consul];
+export const KINDS: readonly ServerKind[] = [redis, redisCluster, etcd, postgresql, pgbouncer, zookeeper, consul, ...kubernetes];
 
 const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromEntries(
   [...KINDS, other].flatMap((kind) => kind.roles.map((role) => [role, kind] as const)),

@@ -60,6 +60,8 @@ beforeAll(async () => {
   }
   const scenarios = examplesIn('docs/write-a-scenario.md', 'yaml');
   const [scenario = ''] = scenarios;
+  writeFileSync(place('worker'), '', { mode: 0o755 });
+  cpSync(join(ROOT, 'starters/kubernetes/woken-leader.yaml'), place('woken-leader.yaml'));
   writeFileSync(place('mine.yaml'), scenario);
   writeFileSync(place('one-redis-dies.yaml'), scenarios.find((one) => one.includes('one-redis-dies')) ?? '');
   const recipe = { recipe: 1, version: '1.0.0', infra: 'local', seed: '7', lock: 'redlock', lockOptions: {}, scenario: parse(scenario) };

@@ -8,10 +8,10 @@ import { list } from '../../model/phrases.ts';
 import { oneOf } from '../options.ts';
 import { STARTERS } from './starters.ts';
 
-const write = (language: string, file: string): void => {
+const write = (folder: string, file: string): void => {
   try {
     mkdirSync(dirname(file), { recursive: true });
-    copyFileSync(starterFile(language, file), file);
+    copyFileSync(starterFile(folder, file), file);
   } catch (cause) {
     throw new InfrastructureError(`cannot write ${file}: ${messageOf(cause)}`, { cause });
   }
@@ -20,19 +20,19 @@ const write = (language: string, file: string): void => {
 const ELSEWHERE = 'For a lock on Sentinel, or on several independent Redis, say --on sentinel or --on independent.\n';
 
 const init = (language: string): void => {
-  const { files = [], uses, prepare, run } = STARTERS[language] ?? {};
+  const { folder = language, files = [], uses, prepare, servers, run } = STARTERS[language] ?? {};
   const existingFiles = files.filter((file) => existsSync(file));
   if (existingFiles.length > 0)
     throw new UsageError(`${list(existingFiles)} ${existingFiles.length === 1 ? 'exists' : 'exist'} already`, {
       hint: 'Nothing was written. Go to another folder, or move it away.',
     });
-  for (const file of files) write(language, file);
+  for (const file of files) write(folder, file);
   const text = `${list(files)}: a lock with ${uses}. Put yours in its place. Then:
 
   ${prepare}
   npx redlock-chaos run ${run}
 
-${run?.includes('--on single') ? ELSEWHERE : ''}It runs every scenario that fits. To run one of them, name it: npx redlock-chaos run pause-holder ${run}
+${servers ? `${servers}\n` : ''}${run?.includes('--on single') ? ELSEWHERE : ''}It runs every scenario that fits. To run one of them, name it: npx redlock-chaos run pause-holder ${run}
 `;
   process.stdout.write(text);
 };

@@ -1,18 +1,25 @@
 /** Programs and modules to start from, one for each language: what stands in `starters/`, and what to type next. */
 
 export interface Starter {
-  /** Below `starters/` and its language, and in the user's folder. */
+  /** Its folder in `starters/`, if that has another name. */
+  readonly folder?: string;
+  /** In that folder, and in the user's. */
   readonly files: readonly string[];
   /** Client and lock that it uses. */
   readonly uses: string;
   /** What makes it ready. */
   readonly prepare: string;
+  /** Where a server comes from that distributions do not package. */
+  readonly servers?: string;
   /** Behind `redlock-chaos run`. */
   readonly run: string;
 }
 
 const program = (command: string, on = 'single'): string => `--on ${on} -- ${command}`;
 const GO = 'go mod init worker; go mod tidy && go build -o worker .';
+const API_SERVER = `Without Docker it needs etcd and kube-apiserver on the PATH.
+kube-apiserver comes from https://kubernetes.io/releases/download, or from conda-forge's package kubernetes-server.`;
+const CLIENT_GO = 'go mod tidy && go build -o worker .    # the first build takes some minutes';
 
 export const STARTERS: Readonly<Record<string, Starter>> = {
   python: { files: ['worker.py'], uses: "redis-py's lock", prepare: 'pip install redis', run: program('python worker.py') },
@@ -48,6 +55,22 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     run: program('python worker.py', 'zookeeper'),
   },
   consul: { files: ['worker.sh'], uses: '`consul lock`', prepare: 'chmod +x worker.sh', run: program('./worker.sh', 'consul') },
+  'leader-election': {
+    folder: 'kubernetes',
+    files: ['worker.go', 'go.mod', 'woken-leader.yaml'],
+    uses: "client-go's leader election",
+    prepare: CLIENT_GO,
+    servers: API_SERVER,
+    run: program('./worker', 'kubernetes'),
+  },
+  'leader-election-python': {
+    folder: 'kubernetes',
+    files: ['worker.py', 'woken-leader.yaml'],
+    uses: "a Lease, through Kubernetes' client for Python",
+    prepare: 'pip install kubernetes',
+    servers: API_SERVER,
+    run: program('python worker.py', 'kubernetes'),
+  },
   kubernetes: {
     files: ['worker.go', 'go.mod', 'api-server.sh', 'kubeconfig.yml'],
     uses: "client-go's leader election, on an API server of its own",
