@@ -93,11 +93,13 @@ const othersRestart: Story = {
     ],
     holds('it came back with what it had on its disk'),
   ),
-  expectOf: { session: violates('mutual-exclusion:split-brain', 'every session had ended with the server') },
+  // A holder that watches its connection has left before the server is back.
+  expectOf: { session: { ...violates('mutual-exclusion:split-brain', 'every session had ended with the server'), avoidable: true } },
 };
 
 const othersLoseDisk: Story = {
   ...othersRestart,
+  expectOf: {},
   steps: othersRestart.steps.map((step) =>
     step.name === 'crash' ? { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } } : step,
   ),

@@ -20,7 +20,7 @@ export const createCheckers = (begin: Begin): readonly Checker[] => [
   new FencingCheck(),
   new GrantCheck(begin.ttl),
   new ContinuityCheck(begin),
-  new ReleaseCheck(),
+  new ReleaseCheck(begin),
   new Residue(begin),
   new Liveness(begin),
   new LostSignal(),

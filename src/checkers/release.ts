@@ -1,5 +1,6 @@
 /** Safety: a key is released or extended only by its owner. */
 import type { Theft } from '../history/holds.ts';
+import type { Begin } from '../model/event.ts';
 import { plural } from '../model/phrases.ts';
 import type { Nanos } from '../model/time.ts';
 import type { CheckResult, CheckVerdict } from '../model/verdict.ts';
@@ -14,6 +15,13 @@ export class ReleaseCheck implements Checker {
   #thefts = 0;
   /** Releases without recorded answers, which cannot be checked. */
   #unanswered = 0;
+
+  /** No server shows whose key a release has deleted. */
+  readonly #isUnseen: boolean;
+
+  constructor({ unseen }: Pick<Begin, 'unseen'> = {}) {
+    this.#isUnseen = unseen ?? false;
+  }
 
   readonly on: Handlers = {
     stolen: (theft) => this.#found(theft),
@@ -41,7 +49,8 @@ export class ReleaseCheck implements Checker {
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]) {
-    const verdict: CheckVerdict = this.#thefts > 0 ? 'fail' : this.#releases === 0 ? 'info' : 'pass';
+    const isUnjudged = this.#releases === 0 || this.#isUnseen;
+    const verdict: CheckVerdict = this.#thefts > 0 ? 'fail' : isUnjudged ? 'info' : 'pass';
     return {
       name: this.name,
       verdict,
@@ -50,7 +59,7 @@ export class ReleaseCheck implements Checker {
         value:
           this.#thefts > 0
             ? `${this.#thefts} of somebody else's key`
-            : this.#releases === 0
+            : isUnjudged
               ? 'nothing to judge'
               : `none ${this.#unanswered > 0 ? 'seen to be ' : ''}of somebody else's key`,
       },

@@ -86,6 +86,7 @@ export class Detention {
    * gate opens by itself after `atMost`. */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { contenders, watch, signal, observationsWritten } = this.#options;
+    this.#holdObserver.detain(holder);
     await this.#open(contenders.alive.filter((name) => name !== holder));
     if (until === 'done') return;
     const isOver = (): boolean => this.#holdObserver.isOver(holder, until);

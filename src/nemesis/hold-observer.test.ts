@@ -102,3 +102,13 @@ it('until a step is done: in vain where it had gone on before, also if it is ins
   see();
   expect([hadToGo(), observer.endedBeforeFault('c1')()]).toEqual(['c1 had left before the fault landed', undefined]);
 });
+
+it('judges the hold that was detained, even if the holder has entered again since', () => {
+  const story = new HistoryBuilder().acquireAndEnter('c1');
+  const observer = new HoldObserver(WORKLOAD);
+  const { length } = story.events;
+  for (const event of story.events) observer.see(event);
+  observer.detain('c1');
+  for (const event of goesOn(story.refused('c2')).exitAndRelease('c1').acquireAndEnter('c1').events.slice(length)) observer.see(event);
+  expect([observer.isOver('c1', ANOTHER), observer.whyUntested('c1', ANOTHER)]).toEqual([true, undefined]);
+});

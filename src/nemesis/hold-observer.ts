@@ -22,6 +22,7 @@ interface ObservedHold {
 export class HoldObserver {
   readonly #workload: Workload;
   readonly #holds = new Map<string, ObservedHold>();
+  readonly #detained = new Map<string, ObservedHold | undefined>();
   /**
    * Contenders that have sent an acquire since the last fault on servers: an earlier request may be answered by a server that is now gone.
    * Undefined before the first fault.
@@ -113,9 +114,18 @@ export class HoldObserver {
     for (const hold of this.#openHolds(writer)) hold.answered.add(writer);
   }
 
+  /** From now on `isOver` and `whyUntested` are about the holder's present hold, even if it has entered again by the time they are asked. */
+  detain(holder: string): void {
+    this.#detained.set(holder, this.#holds.get(holder));
+  }
+
+  #holdOf(holder: string): ObservedHold | undefined {
+    return this.#detained.get(holder) ?? this.#holds.get(holder);
+  }
+
   /** Whether the holder may be released: the awaited exit has come, or can no longer come, or the hold has ended. */
   isOver(holder: string, until: DetainedUntil): boolean {
-    const hold = this.#holds.get(holder);
+    const hold = this.#holdOf(holder);
     if (hold === undefined) return false;
     return hold.end !== undefined || includesAwaited(hold.exits, until) || this.#allOthersFinished;
   }
@@ -132,7 +142,7 @@ export class HoldObserver {
 
   /** Why the detention tested nothing, in words; undefined if it did. */
   whyUntested(holder: string, until: DetainedUntil): string | undefined {
-    const hold = this.#holds.get(holder);
+    const hold = this.#holdOf(holder);
     // If all others have used up their attempts, the checks judge what those showed.
     if (hold === undefined || hold.end === 'left' || this.#allOthersFinished) return undefined;
     if ([hold.overlapped, hold.exits, hold.answered].some((names) => includesAwaited(names, until))) return undefined;

@@ -243,3 +243,25 @@ it('can have another number of contenders, beside the one that joins after a pro
   const { workload } = planRun(failover, customLockDefinition(program({}, 'sentinel')), { lockOptions: {}, contenders: 4 }, 's').story;
   expect(workload).toMatchObject({ contenders: 5, waiting: expect.arrayContaining(['c5']) });
 });
+
+describe("on the user's servers", () => {
+  const serverNames = ['a', 'b', 'c'];
+
+  it('each takes its turn, and each turn must test the lock', () => {
+    const { steps, coverage, inTurn } = plan('last-one-standing', program({ serverNames }, 'other')).story;
+    const killed = steps.flatMap((step) => ('inject' in step ? String(step.inject['nodes']) : []));
+    expect(killed).toEqual(['b,c', 'a', 'a,c', 'b', 'a,b', 'c']);
+    expect(steps.at(-1)).toMatchObject({ heal: ['crash-c'] });
+    expect([coverage.faultsMeetLiveLock, inTurn]).toEqual([['crash-a', 'crash-b', 'crash-c'], undefined]);
+  });
+
+  it('one server takes no turns', () => {
+    expect(() => plan('each-in-turn', program({ serverNames: ['a'] }, 'other'))).toThrow(/needs several servers .* only one/);
+  });
+
+  it('links that are announced can be slowed for all contenders, and not cut for one', () => {
+    const lock = program({ serverNames, sharesLinks: true, renews: true }, 'other');
+    expect(plan('latency', lock).needs.contenders).toEqual([]);
+    for (const name of ['cut-off-holder', 'holder-power-loss']) expect(() => plan(name, lock)).toThrow(/all contenders share them/);
+  });
+});

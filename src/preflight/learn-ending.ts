@@ -77,6 +77,8 @@ export const preflightUnseen = async (source: Source, options: EndingOptions): P
   if (askedTtl > ttl) say(`--ttl ${ttl} is too short to find out when the lock of ${name} ends: it is asked for ${duration(askedTtl)}.`);
   if (options.ttl === undefined && ttl > SHORTEST_TTL)
     say(`${name} is asked for a lease of ${duration(ttl)}, which outlasts a failover. --ttl sets another.`);
+  if (usersServers?.kind === 'commands' && usersServers.servers.some(({ command }) => !command.includes('{host}')))
+    say('A command in --server has no {host}. Each run expects its server on an address of its own, which is not 127.0.0.1.');
   const workload: Workload = { contenders: 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [20, 60] };
   await using bed = await PreflightBed.open(options);
   await bed.prepare(source, 'other', workload);
@@ -145,6 +147,7 @@ const learnEnding = async (bed: PreflightBed, name: string, word: string, { aske
     );
     return STAYS;
   }
+  const endsWithHolder = millis(secondAt - killedAt) < AT_ONCE;
   const afterDeath = millis(secondAt - enteredAt);
 
   // The second copy works for longer than that, and the first one wants the lock again. If it gets in, nobody has renewed the lease.
@@ -153,9 +156,11 @@ const learnEnding = async (bed: PreflightBed, name: string, word: string, { aske
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   // The first copy may take longer than a lease to start, and that is no renewal.
   await bed.nextWhileActive(FIRST_COPY, ({ writer, type }) => writer === FIRST_COPY && type === 'invoke');
-  const duringWorkAt = await entryOf(FIRST_COPY, intrusionLimit + Math.max(0, 1.3 * afterDeath - millis(bed.now - secondAt)));
+  const startTime = millis(bed.now - secondAt);
+  const duringWorkAt = await entryOf(FIRST_COPY, intrusionLimit + Math.max(0, 1.3 * afterDeath - startTime));
   if (duringWorkAt !== undefined) {
-    const ownTtl = roundedUp(Math.max(afterDeath, millis(duringWorkAt - secondAt)));
+    const isLate = startTime > afterDeath && !endsWithHolder;
+    const ownTtl = roundedUp(isLate ? afterDeath : Math.max(afterDeath, millis(duringWorkAt - secondAt)));
     say(`The lock of ${name} ends within ${duration(ownTtl)}, and its holder does not renew it.`);
     return { ownTtl };
   }
@@ -168,7 +173,7 @@ const learnEnding = async (bed: PreflightBed, name: string, word: string, { aske
     say(`The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`);
     return STAYS;
   }
-  if (millis(secondAt - killedAt) < AT_ONCE) {
+  if (endsWithHolder) {
     // A connection that is silent for too long is closed. It has been silent since the second copy got the lock.
     const ownTtl = roundedUp(millis(afterStopAt - secondAt));
     say(`The lock of ${name} ends with its connection, and that within ${duration(ownTtl)} of silence.`);

@@ -3,11 +3,14 @@
  * path of a copy of that file, in which the addresses are filled in too. All other braces stay as they are.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { basename, join } from 'node:path';
 import { makeTempFolder } from '../infra/temp-folder.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
 import type { Address, LockServers } from '../model/topology.ts';
+import type { Cluster } from '../servers/cluster.ts';
+import { Relay } from '../servers/relay.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -63,13 +66,19 @@ export const serversNamedIn = (variables: Variables, servers: readonly string[])
   return servers.filter((name) => [name, `${name}.host`, `${name}.port`].some((one) => placeholders.includes(one)));
 };
 
+const knownNames = (servers: readonly string[]): string[] => [
+  ...valuesOf(servers.map((name) => ({ name, address: { host: '', port: 0 } }))).keys(),
+];
+
+const usedNames = (variables: Variables, servers: readonly string[]): string[] =>
+  placeholdersIn(variables).filter((name) => knownNames(servers).includes(name));
+
 /** @throws UsageError if a file is missing, or the program would never hear of a server */
 export const checkVariables = (variables: Variables, names: readonly string[]): void => {
-  const values = valuesOf(names.map((name) => ({ name, address: { host: '', port: 0 } })));
-  if (placeholdersIn(variables).some((name) => values.has(name))) return;
+  if (usedNames(variables, names).length > 0) return;
   const [first = 'server'] = names;
   throw new UsageError('the program is not told where its server is, and no fault would reach it', {
-    hint: `Write {${first}} in the place of the address: --env 'URL=http://{${first}}', or in a file that --env names: --env 'CONFIG=@config.yml'. There are ${list([...values.keys()].map((name) => `{${name}}`))}.`,
+    hint: `Write {${first}} in the place of the address: --env 'URL=http://{${first}}', or in a file that --env names: --env 'CONFIG=@config.yml'. There are ${list(knownNames(names).map((name) => `{${name}}`))}.`,
   });
 };
 
@@ -77,15 +86,32 @@ export class LinkedVariables implements Disposable {
   readonly #variables: Variables;
   /** Files may have secrets, so they are in no run folder. */
   readonly #folder: string;
+  readonly #relays: Relay[] = [];
+  /** The address of each relay, by the port of its link. */
+  readonly #relayed = new Map<number, Address>();
 
   constructor(variables: Variables, project: string) {
     this.#variables = variables;
     this.#folder = makeTempFolder(project);
   }
 
+  /** A program that is told ports alone expects them on 127.0.0.1, and local links have other addresses. So it gets a relay to each link. */
+  async prepare({ links, lockNodes }: Pick<Cluster, 'links' | 'lockNodes'>): Promise<void> {
+    const used = usedNames(
+      this.#variables,
+      lockNodes.map(({ name }) => name),
+    );
+    if (used.length === 0 || !used.every((name) => /(^|\.)port$/.test(name))) return;
+    for (const { address } of links.filter(({ ofContenders }) => ofContenders)) {
+      const relay = new Relay({ connect: async () => ({ socket: connect(address.port, address.host) }) });
+      this.#relays.push(relay);
+      this.#relayed.set(address.port, await relay.listening());
+    }
+  }
+
   /** `nodes`: the contender's links. */
   of(contender: string, { nodes }: Pick<LockServers, 'nodes'>): Variables {
-    const values = valuesOf(nodes);
+    const values = valuesOf(nodes.map(({ name, address }) => ({ name, address: this.#relayed.get(address.port) ?? address })));
     const folder = join(this.#folder, contender);
     return Object.fromEntries(
       templatesIn(this.#variables).map(([name, value]) => {
@@ -100,6 +126,7 @@ export class LinkedVariables implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    for (const relay of this.#relays) void relay[Symbol.asyncDispose]();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

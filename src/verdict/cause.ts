@@ -7,7 +7,7 @@ import type { Facts, Holder, Intruder, KeyTheft } from './facts.ts';
 import { keyLossesInWords, keyLossOf } from './key-loss.ts';
 import { tooFewNodes } from './minority-grant.ts';
 import { primaryReplaced } from './primary-replaced.ts';
-import { lostInKill, unseenOverrun } from './unseen-lock.ts';
+import { unseenOverrun, unseenSplitBrain } from './unseen-lock.ts';
 import { workCause } from './work-cause.ts';
 
 /** A pause that ended this shortly before the end of the lease still explains an overrun. */
@@ -232,8 +232,8 @@ const splitBrain = (earlier: Holder, later: Holder, facts: Facts): string[] => {
 };
 
 const cannotTell = (earlier: Holder, later: Holder, facts: Facts): string[] => {
-  const lost = lostInKill(earlier.grant, later.grant, facts);
-  if (lost.length > 0) return [...lost, gotItToo(later, facts)];
+  const unseen = facts.isUnseen ? unseenSplitBrain(earlier.grant, later.grant, facts) : [];
+  if (unseen.length > 0) return [...unseen, gotItToo(later, facts)];
   const nowhere = keyNowhere([earlier, later], facts);
   const why =
     nowhere === undefined

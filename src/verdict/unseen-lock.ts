@@ -3,7 +3,7 @@ import { mayHaveExpired } from '../checkers/overlap-class.ts';
 import type { FaultSpan } from '../history/fault-spans.ts';
 import type { Grant } from '../history/holds.ts';
 import { duration, list } from '../model/phrases.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
 import type { Facts } from './facts.ts';
 
 const killsOf = ({ isUnseen, faults }: Facts): readonly FaultSpan[] => (isUnseen ? faults.filter(({ kind }) => kind === 'kill') : []);
@@ -14,18 +14,25 @@ const downAt = (moment: Nanos, facts: Facts): string[] =>
 /** Why a holder that was not paused had lost its lock by `until`. */
 export const unseenOverrun = ({ contender, okAt }: Grant, until: Nanos, facts: Facts): string => {
   const fault = facts.faults.findLast(({ injectAt, healedAt }) => injectAt < until && healedAt > okAt);
-  if (facts.session === undefined)
-    return `${contender} lost the lock with its connection${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
+  if (facts.session === undefined) return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
   const lease = `The lease of ${contender} ends within ${duration(facts.session)}`;
   return fault
     ? `${lease}. Nothing renewed it after "${fault.words}", and ${contender} worked on.`
     : `${lease}, the work took longer, and nothing renewed it.`;
 };
 
-/** Why the later grant was possible. Empty if no server was killed between the two. */
-export const lostInKill = (earlier: Grant, later: Grant, facts: Facts): string[] => {
+/** Grants that are closer than this were under way together. */
+const AT_ONCE: Millis = 100;
+
+const race = (earlier: Grant, later: Grant): string[] => {
+  const apart = millis(Math.abs(later.okAt - earlier.okAt));
+  return apart < AT_ONCE ? [`Both were told yes within ${duration(apart)}, so their requests probably raced.`] : [];
+};
+
+/** Why the later grant was possible. Empty if nothing shows it. */
+export const unseenSplitBrain = (earlier: Grant, later: Grant, facts: Facts): string[] => {
   const kill = killsOf(facts).findLast(({ injectAt }) => injectAt > earlier.okAt && injectAt < later.okAt);
-  if (!kill) return [];
+  if (!kill) return race(earlier, later);
   const { contender } = earlier;
   const [downBefore, downAfter] = [downAt(earlier.okAt, facts), downAt(later.okAt, facts)];
   const running = facts.nodes.filter((node) => !downAfter.includes(node));

@@ -4,6 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { abortedAfter } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
+import { NOW } from '../until-answered.ts';
 
 export interface KnockStyle {
   /** The server speaks first, and its greeting is awaited. */
@@ -104,12 +105,13 @@ export const answeredStyle = async (
   return undefined;
 };
 
-/** Whether the server speaks first, as MariaDB and NATS do. */
+/** Whether the server speaks first, as MariaDB and NATS do. A busy server greets late, so the time counts from its answer on a later connection. */
 export const speaksFirst = async (address: Address): Promise<boolean> => {
-  try {
-    using _ = await Knock.open(address, AFTER_GREETING, abortedAfter(GREETING_LIMIT));
-    return true;
-  } catch {
-    return false;
-  }
+  const late = new AbortController();
+  const greeted = Knock.open(address, AFTER_GREETING, late.signal).catch(() => undefined);
+  await answeredStyle(address, WITHOUT_GREETING, NOW);
+  const timer = setTimeout(() => late.abort(), GREETING_LIMIT);
+  using knock = await greeted;
+  clearTimeout(timer);
+  return knock !== undefined;
 };
