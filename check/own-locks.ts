@@ -63,9 +63,17 @@ const installLibraries = async (): Promise<void> => {
   if (!ok) say(`Lock libraries are left out: ${output.trimEnd().split('\n').at(-1)}`);
 };
 
+/** Python clients for the workers in tests/other-servers. */
+const installClients = async (): Promise<void> => {
+  const folder = 'tests/other-servers';
+  if (existsSync(`${folder}/lib`)) return;
+  const { ok, output } = await runCommand(['sh', '-c', `cd ${folder} && pip install --quiet --target lib --requirement requirements.txt`]);
+  if (!ok) say(`Clients of other servers are left out: ${output.trimEnd().split('\n').at(-1)}`);
+};
+
 export const makeOwnLocks = async (): Promise<void> => {
   const began = elapsed();
-  await installLibraries();
+  await Promise.all([installLibraries(), installClients()]);
   await forEach(LANGUAGES, 2, makeOwnLock);
   sayTime(elapsed() - began, '✓ locks in other languages');
 };
