@@ -62,6 +62,7 @@ beforeAll(async () => {
   const [scenario = ''] = scenarios;
   writeFileSync(place('worker'), '', { mode: 0o755 });
   cpSync(join(ROOT, 'starters/kubernetes/woken-leader.yaml'), place('woken-leader.yaml'));
+  writeFileSync(place('kubeconfig.yml'), 'server: https://{server}');
   writeFileSync(place('mine.yaml'), scenario);
   writeFileSync(place('one-redis-dies.yaml'), scenarios.find((one) => one.includes('one-redis-dies')) ?? '');
   const recipe = { recipe: 1, version: '1.0.0', infra: 'local', seed: '7', lock: 'redlock', lockOptions: {}, scenario: parse(scenario) };
@@ -106,7 +107,7 @@ const filledIn = (command: string): string =>
 /** The words that a shell makes of a command; first the addresses that stand before it. */
 const wordsOf = (command: string): string[] => {
   const parts = { JOB_COMPLETION_INDEX: '0', JOB: 'night', CI_NODE_INDEX: '1', CI_NODE_TOTAL: '4', CI_PIPELINE_ID: 'night' };
-  const env = { STAGING_REDIS: `redis://${strangersAddress()}`, ...parts };
+  const env = { STAGING_REDIS: `redis://${strangersAddress()}`, MONGOD: 'mongod --bind_ip {host} --port {port}', ...parts };
   const script = `npx() { printf '%s\\0' "$REDLOCK_CHAOS_NODES" "$@"; }\n${filledIn(command)}`;
   return execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }).split('\0').slice(0, -1);
 };
