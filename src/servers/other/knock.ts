@@ -18,10 +18,14 @@ export const AFTER_GREETING: KnockStyle = { greets: true, request: Buffer.from('
 /** An OP_MSG with `{ hello: 1, $db: "admin" }`: header, flags and section kind, BSON document. */
 const MONGODB_HELLO = ['340000000100000000000000dd070000', '0000000000', '1f0000001068656c6c6f000100000002246462000600000061646d696e0000'];
 
-/** In the order in which they are tried. Nearly every server answers HTTP somehow, but MongoDB 8.3 closes the connection without a byte. */
+/** An SSLRequest: length and code. The answer is one letter. */
+const POSTGRESQL_SSL_REQUEST = '0000000804d2162f';
+
+/** In the order in which they are tried. Nearly every server answers HTTP somehow, but MongoDB 8.3 and PostgreSQL close the connection without a byte. */
 export const WITHOUT_GREETING: readonly KnockStyle[] = [
   { greets: false, request: Buffer.from('GET / HTTP/1.0\r\n\r\n') },
   { greets: false, request: Buffer.from(MONGODB_HELLO.join(''), 'hex') },
+  { greets: false, request: Buffer.from(POSTGRESQL_SSL_REQUEST, 'hex') },
 ];
 
 /** A server that speaks first does so within this time. */

@@ -106,6 +106,8 @@ export class OtherProbe extends KnockedServer implements Probe {
     const knock = await Knock.open(this.address, style as KnockStyle, abortedAfter(CONNECT_LIMIT));
     knock.begin();
     this.#prepared = knock;
+    // Nothing acknowledges that byte, and Docker's port proxy may still have it. It is through when a later connection is answered.
+    await this.answers();
     return async (limit) => ({ answered: await knock.isAnswered(abortedAfter(limit)) });
   }
 
