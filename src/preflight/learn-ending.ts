@@ -27,6 +27,8 @@ export interface EndingOptions extends PreflightOptions {
 const SHORTEST_TTL: Millis = 4_000;
 /** After this time the user is told what the preflight waits for. */
 const SILENT_WAIT: Millis = 5_000;
+/** A container takes seconds to restart, and a holder stays for less than half of its lease. */
+const CONTAINER_RESTART_TTL: Millis = 20_000;
 const HOLD_LIMIT: Millis = 300_000;
 /** A program that does not wait for a line ends its hold within this time. */
 const UNGATED_HOLD: Millis = 200;
@@ -54,7 +56,11 @@ const dependsOnEnding = (story: Story): boolean => isLongWork(story) || faultsOf
 /** All runs get the lease of the preflight. Where servers take turns, it must outlast a failover. */
 const defaultLease = ({ stories = [], deployment: { usersServers } }: EndingOptions): Millis => {
   const takesTurns = usersServers?.kind !== 'external' && serverNamesOf(usersServers).length > 1;
-  return Math.max(SHORTEST_TTL, ...stories.flatMap(({ inTurn, workload }) => (takesTurns && inTurn ? workload.ttl : [])));
+  const restartsContainers = usersServers?.kind === 'compose' && stories.flatMap(faultsOf).some(({ kind }) => kind === 'kill');
+  return Math.max(
+    restartsContainers ? CONTAINER_RESTART_TTL : SHORTEST_TTL,
+    ...stories.flatMap(({ inTurn, workload }) => (takesTurns && inTurn ? workload.ttl : [])),
+  );
 };
 
 /** Waits for the first hold on servers that have just started. Until they are ready, the program may wait, be refused, or end. */
@@ -76,7 +82,7 @@ export const preflightUnseen = async (source: Source, options: EndingOptions): P
   const askedTtl = needsEnding ? Math.max(ttl, SHORTEST_TTL) : ttl;
   if (askedTtl > ttl) say(`--ttl ${ttl} is too short to find out when the lock of ${name} ends: it is asked for ${duration(askedTtl)}.`);
   if (options.ttl === undefined && ttl > SHORTEST_TTL)
-    say(`${name} is asked for a lease of ${duration(ttl)}, which outlasts a failover. --ttl sets another.`);
+    say(`${name} is asked for a lease of ${duration(ttl)}, which outlasts a restart or a failover. --ttl sets another.`);
   if (usersServers?.kind === 'commands' && usersServers.servers.some(({ command }) => !command.includes('{host}')))
     say('A command in --server has no {host}. Each run expects its server on an address of its own, which is not 127.0.0.1.');
   const workload: Workload = { contenders: 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [20, 60] };

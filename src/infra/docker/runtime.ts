@@ -34,8 +34,8 @@ const CPU_PERIOD = 1_000 * THROTTLE_PERIOD;
 /** To create or start one container. With six runs on two busy cores the engine has taken more than ten seconds. */
 const START_LIMIT: Millis = 60_000;
 const STOP_LIMIT: Millis = 5_000;
-/** A server may write its data first. */
-const END_LIMIT: Millis = 10_000;
+/** A server may write its data first. Less than a fault may take, so that the error names the signal. */
+const END_LIMIT: Millis = 9_000;
 
 /** How long the end of a run waits for containers that are being created. */
 const CREATIONS_LIMIT: Millis = 10_000;
@@ -260,7 +260,7 @@ export class DockerRuntime implements Runtime {
     const sent = signal === 'SIGTERM' ? (Config as { StopSignal?: string }).StopSignal || signal : signal;
     await callUnlessGone(`killing ${node}`, (abortSignal) => container.kill({ signal: sent, abortSignal }));
     // We compare process ids instead of waiting for the container: if something has started it again, the wait would not end.
-    await until(END_LIMIT, `${node} ending`, async () => {
+    await until(END_LIMIT, `${node} ending after ${sent}`, async () => {
       const now = await this.processId(node);
       return now === 0 || now !== State.Pid || undefined;
     });
