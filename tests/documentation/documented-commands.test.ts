@@ -63,6 +63,7 @@ beforeAll(async () => {
   writeFileSync(place('worker'), '', { mode: 0o755 });
   cpSync(join(ROOT, 'starters/kubernetes/woken-leader.yaml'), place('woken-leader.yaml'));
   writeFileSync(place('kubeconfig.yml'), 'server: https://{server}');
+  writeFileSync(place('compose.yml'), '');
   writeFileSync(place('mine.yaml'), scenario);
   writeFileSync(place('one-redis-dies.yaml'), scenarios.find((one) => one.includes('one-redis-dies')) ?? '');
   const recipe = { recipe: 1, version: '1.0.0', infra: 'local', seed: '7', lock: 'redlock', lockOptions: {}, scenario: parse(scenario) };
@@ -122,8 +123,9 @@ const written =
     return true;
   };
 
-/** All that may be missing: servers, an engine, and the packages that the page says to install before. */
-const MISSING = /is not on the PATH|no Docker engine answers|Connection is closed|does not answer within|the package \S+ is not installed/;
+/** All that may be missing: servers, an engine, Compose, and the packages that the page says to install before. */
+const MISSING =
+  /is not on the PATH|no Docker engine answers|needs Docker Compose|Connection is closed|does not answer within|the package \S+ is not installed/;
 
 it.each(COMMANDS)('%s', async (documented) => {
   const [nodes = '', , ...words] = wordsOf(documented);
