@@ -39,6 +39,9 @@ const LONGEST_LEASE: Millis = 60_000;
 /** A lock that a stopped holder keeps for this long, and for three times as long as a dead one, belongs to its connection. */
 const CONNECTION_LIMIT: Millis = 10_000;
 
+/** A busy server, or one that looks for expired leases only now and then, may free a lock so much later one time than another. */
+const LATE_EXPIRY: Millis = 5_000;
+
 /** A lock that ends with its holder's connection is free within this time after the holder has died. */
 const AT_ONCE: Millis = 1_500;
 
@@ -163,7 +166,8 @@ const learnEnding = async (bed: PreflightBed, name: string, word: string, { aske
   // The first copy may take longer than a lease to start, and that is no renewal.
   await bed.nextWhileActive(FIRST_COPY, ({ writer, type }) => writer === FIRST_COPY && type === 'invoke');
   const startTime = millis(bed.now - secondAt);
-  const duringWorkAt = await entryOf(FIRST_COPY, intrusionLimit + Math.max(0, 1.3 * afterDeath - startTime));
+  const margin = intrusionLimit + Math.max(0.3 * afterDeath, Math.min(afterDeath, LATE_EXPIRY));
+  const duringWorkAt = await entryOf(FIRST_COPY, Math.max(0, afterDeath - startTime) + margin);
   if (duringWorkAt !== undefined) {
     const isLate = startTime > afterDeath && !endsWithHolder;
     const ownTtl = roundedUp(isLate ? afterDeath : Math.max(afterDeath, millis(duringWorkAt - secondAt)));
