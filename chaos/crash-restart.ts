@@ -235,7 +235,8 @@ export default [
         story(
           [
             ...bareMajority,
-            { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 2_000 } },
+            // The proof takes half of the delay. The rest must outlast the two seconds for which Redis postpones a write.
+            { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 5_000 } },
             a,
             crash,
             back,
