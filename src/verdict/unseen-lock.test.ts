@@ -58,6 +58,11 @@ it('passes if the last server granted nothing, and says what that leaves open', 
   expect(await nextHolder(run, 100)).toMatch(/^holds .*a granted nothing .* may never have been the last one/);
 });
 
+it('warns if the last server granted the lock, though no two holders met', async () => {
+  const run = new Run().down('alone', 'b', 'c').holds('c1').down('crash', 'a').up('alone', 'b', 'c').waits('c2');
+  expect(await nextHolder(run, 100)).toMatch(/^holds .*a granted the lock while the other servers were down/);
+});
+
 it.each([
   ['b and c went on without the lock of c1', crashed()],
   ['and came back without the lock of c1', crashed().up('crash', 'a')],

@@ -53,12 +53,19 @@ export const survivedKills = (facts: Facts): string[] => {
   const kills = killsOf(facts);
   const withHolder = kills.filter(({ step }) => facts.stepsWithHolder.has(step));
   const alone = kills.filter(({ step }) => facts.refusals.some((refusal) => refusal.step === step)).flatMap(({ nodes }) => nodes);
+  const grantedAlone = withHolder
+    .filter(({ injectAt }) => facts.nodes.length > 1 && downAt(injectAt, facts).length === facts.nodes.length - 1)
+    .flatMap(({ nodes }) => nodes);
   const sentences: string[] = [];
   if (withHolder.length > 0)
     sentences.push(
       `Somebody held the lock when ${list(withHolder.flatMap(({ nodes }) => nodes))} went down${withHolder.length > 1 ? ', one after another' : ''}.`,
     );
-  if (alone.length > 0)
+  if (grantedAlone.length > 0)
+    sentences.push(
+      `${list(grantedAlone)} granted the lock while the other servers were down. Unless they share their storage, this pass may be luck: repeat it with --trials 5.`,
+    );
+  else if (alone.length > 0)
     sentences.push(
       `${list(alone)} ${alone.length > 1 ? 'each ' : ''}granted nothing while the other servers were down.`,
       'Nothing shows which server is the primary, so it may never have been the last one: --trials 5 makes that unlikely.',

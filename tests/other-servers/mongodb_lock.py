@@ -30,8 +30,9 @@ def acquire():
 
 
 def end_lease_at(until):
+    mine = {"_id": KEY, "owner": ME, "until": {"$gt": time.time()}}
     try:
-        return locks.update_one({"_id": KEY, "owner": ME}, {"$set": {"until": until}}).matched_count == 1
+        return locks.update_one(mine, {"$set": {"until": until}}).matched_count == 1
     except PyMongoError:
         return False
 
