@@ -5,6 +5,7 @@ import type { LockDefinition } from '../model/lock.ts';
 import { list, plural } from '../model/phrases.ts';
 import type { Scenario, Story } from '../model/scenario.ts';
 import { type TopologyKind, topologyInWords } from '../model/topology.ts';
+import { supportedByServers } from './fit/abilities.ts';
 
 interface ChosenStory {
   readonly topology: TopologyKind;
@@ -19,6 +20,13 @@ export const OWN_SERVERS_HINT = "Name your own lock and its servers: --server 'C
 const serversOf = (lock: LockDefinition): string => lock.topologies.map(topologyInWords).join(' or ');
 const subjectOf = ({ stories }: Scenario): string => list(Object.keys(stories).map(topologyInWords));
 
+/** What the servers of a custom lock lack for the scenario. Its user has no use for the names of other locks. */
+const missingAbility = ({ name, stories }: Scenario, lock: LockDefinition): string | undefined => {
+  const topology = lock.customLock?.on;
+  const [objection] = topology ? Object.values(stories).flatMap((story) => supportedByServers({ story, topology, lock }) ?? []) : [];
+  return objection && `${name} ${objection.why}.`;
+};
+
 /** `externalServers`: how many the user named with `--nodes`. @throws UsageError if there are no such servers */
 export const chooseStory = (scenario: Scenario, lock: LockDefinition, externalServers: number | undefined): ChosenStory => {
   const { name, stories } = scenario;
@@ -28,7 +36,10 @@ export const chooseStory = (scenario: Scenario, lock: LockDefinition, externalSe
   if (story) return { topology, story };
   const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
   throw new UsageError(`the lock ${lock.name} is for ${serversOf(lock)}, and ${name} is about ${subjectOf(scenario)}`, {
-    hint: fitting.length === 0 ? OWN_SERVERS_HINT : `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`,
+    hint:
+      fitting.length === 0
+        ? OWN_SERVERS_HINT
+        : (missingAbility(scenario, lock) ?? `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`),
   });
 };
 
