@@ -606,6 +606,8 @@ services:
       - --disable-admission-plugins=ServiceAccount,NamespaceLifecycle
       - --endpoint-reconciler-type=none
       - --enable-priority-and-fairness=false
+      # Proofs read the metrics, and these histograms are most of them.
+      - --disabled-metrics=etcd_request_duration_seconds,apiserver_request_duration_seconds,apiserver_request_sli_duration_seconds,apiserver_request_body_size_bytes,apiserver_response_sizes
       - --watch-cache=false
       - --shutdown-send-retry-after=true
 
