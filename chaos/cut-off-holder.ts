@@ -41,18 +41,24 @@ const lostConnection: Story = {
   expectOf: { session: violates('mutual-exclusion:overrun', 'the lock of a session is lost with its connection') },
 };
 
+const untilAnother = { gate: 'exit', until: 'exit of c2', atMost: 10_000 } as const;
+const back: Step = { name: 'back', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, heal: ['cut'] };
+
 /** The holder stays until another contender has entered and left, and is cut off for that time. */
 const forLong: Story = {
   options: { timeout: '300' },
   workload: workload(3_000, 100),
-  steps: [
-    cut({ detain: { gate: 'exit', until: 'exit of c2', atMost: 10_000 } }),
-    b,
-    { name: 'back', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, heal: ['cut'] },
-  ],
+  steps: [cut({ detain: untilAnother }), b, back],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: true },
   expect: { ...violates('mutual-exclusion:overrun', 'who cannot renew its lease has to leave by itself'), avoidable: true },
+};
+
+/** Some waiters count the lease from when they first see it. So B begins to wait before the cut, however long its proof takes. */
+const watchedForLong: Story = {
+  ...forLong,
+  needs: ['renewal'],
+  steps: [{ ...b, when: { on: 'event', type: 'enter', by: 'c1' }, detain: untilAnother }, cut({ when: { on: 'previous' } }), back],
 };
 
 /** Without a sign of the client the server keeps the connection, and with it the session's lock. So no other contender enters before the link is up again. */
@@ -68,7 +74,7 @@ const onPostgresql: Story = {
   expectOf: { session: holds('its connection stands, and the server keeps the lock for it') },
 };
 
-const onOthers: Story = { ...forLong, ...(onPostgresql.expectOf && { expectOf: onPostgresql.expectOf }) };
+const onOthers: Story = { ...watchedForLong, ...(onPostgresql.expectOf && { expectOf: onPostgresql.expectOf }) };
 
 /** The client keeps the session alive, knows until when it is certainly valid, and tells its holder to leave then. */
 const onZookeeper: Story = {
@@ -154,7 +160,10 @@ export default [
     sources,
     locks: ['single'],
     stories: {
-      ...wherever(['sole-server'], forLong),
+      ...wherever(['sole-server'], watchedForLong),
+      single: forLong,
+      'etcd-single': forLong,
+      'consul-single': forLong,
       etcd: forLong,
       'postgresql-single': onPostgresql,
       'zookeeper-single': onZookeeper,

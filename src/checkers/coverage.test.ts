@@ -191,6 +191,15 @@ describe('coverage', () => {
       ]);
     });
 
+    it('is also inconclusive where the holder was to leave before its lease ended', () => {
+      const expecting = (avoidable: boolean) => {
+        const reference = { lock: 'single', expectation: { ...violates('mutual-exclusion:overrun', ''), avoidable } };
+        const begin = { coverage: { faultsMeetLiveLock: false }, topology: 'single', nodes: ['redis-1'], ttl: 3_000, reference };
+        return runChecker(new Coverage(begin), outlived().finish()).verdict;
+      };
+      expect([expecting(true), expecting(false)]).toEqual(['inconclusive', 'pass']);
+    });
+
     it('takes the word of the servers where they were asked at the end of the work', () => {
       const attemptBegunLate = (late: number): HistoryBuilder => {
         const story = new HistoryBuilder({ ttl: 3_000 }).acquireAndEnter('c1').refused('c2').wait(3_300);

@@ -51,7 +51,7 @@ export class Coverage implements Checker {
 
   constructor(
     begin: Pick<Begin, 'coverage' | 'nodes' | 'stores' | 'unseen'> &
-      Partial<Pick<Begin, 'expectation' | 'longWork' | 'ttl'>> &
+      Partial<Pick<Begin, 'expectation' | 'reference' | 'longWork' | 'ttl'>> &
       ServersOfHistory,
   ) {
     this.#begin = begin;

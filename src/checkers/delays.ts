@@ -39,9 +39,11 @@ export class Delays {
   /** Contenders that extended a lease on request. */
   readonly #extended = new Set<string>();
   /** Some holder has extended its lease. All contenders use the same lock, so that all of them do. */
-  #renews = false;
+  #renews: boolean;
 
-  constructor(nodes: readonly string[], lease: Nanos | undefined, session?: Nanos) {
+  /** `renews`: the lock is known to renew its lease, even if a fault comes before the first renewal. */
+  constructor(nodes: readonly string[], lease: Nanos | undefined, session?: Nanos, renews = false) {
+    this.#renews = renews;
     this.#nodes = nodes;
     this.#lease = lease;
     this.#session = session;

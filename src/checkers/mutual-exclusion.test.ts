@@ -317,6 +317,7 @@ describe('mutual-exclusion', () => {
       expect(result.verdict).toBe('inconclusive');
       expect(result.findings[0]?.why).toBe('the test kept c1 inside until its lease was over');
       expect(repeated(start().extend('c1')).verdict).toBe('fail');
+      expect(repeated(new HistoryBuilder({ allGaps: true, renewed: true }).acquireAndEnter('c1')).verdict).toBe('fail');
     });
 
     it('is none where the servers still show the key of the first: who came then is the intruder', () => {

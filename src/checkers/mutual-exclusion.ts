@@ -70,7 +70,7 @@ export class MutualExclusion implements Checker {
   ) {
     const lease = begin.ttl === undefined ? undefined : nanos(begin.ttl);
     const session = begin.session === undefined ? undefined : nanos(begin.session);
-    const delays = new Delays(begin.nodes, lease, session);
+    const delays = new Delays(begin.nodes, lease, session, begin.renewed);
     this.#timeout = begin.ttl ?? begin.session;
     const freePeriods = new FreePeriods(lease);
     this.#context = {

@@ -1,6 +1,6 @@
 /**
  * Finds holders that worked past the end of their lease without an overlap, or had to stop long before that end. If a run tests whether the lock lasts
- * as long as the work, neither is a pass.
+ * as long as the work, neither is a pass. If it tests whether a holder leaves in time, the first is none.
  */
 import { type Grant, type Hold, type Holds, possibleLeaseEnd } from '../history/holds.ts';
 import type { Begin } from '../model/event.ts';
@@ -15,11 +15,14 @@ const OBSERVATION_INTERVAL = 1 / 4;
 
 export class OutlivedLeases {
   readonly #isTested: boolean;
+  readonly #isLongWork: boolean;
   readonly #tolerance: Nanos;
   readonly #findings = new FirstFindings();
 
-  constructor({ longWork, ttl = 0, expectation }: Partial<Pick<Begin, 'longWork' | 'ttl' | 'expectation'>>) {
-    this.#isTested = longWork === true && !(expectation && allowsOverrun(expectation));
+  constructor({ longWork, ttl = 0, expectation, reference }: Partial<Pick<Begin, 'longWork' | 'ttl' | 'expectation' | 'reference'>>) {
+    const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
+    this.#isLongWork = longWork === true;
+    this.#isTested = (this.#isLongWork || mustLeaveInTime) && !(expectation && allowsOverrun(expectation));
     this.#tolerance = nanos(ttl) * OBSERVATION_INTERVAL;
   }
 
@@ -31,7 +34,8 @@ export class OutlivedLeases {
       return;
     }
     const end = lastSeenAlive(grant, certainAt);
-    if (hold.lossReported && grant.lostAt === undefined && end - endAt > this.#tolerance) this.#stoppedEarly(hold, line);
+    if (this.#isLongWork && hold.lossReported && grant.lostAt === undefined && end - endAt > this.#tolerance)
+      this.#stoppedEarly(hold, line);
     if (certainAt - end > this.#tolerance) this.#outlived(hold, line, [end, certainAt]);
   }
 
@@ -72,6 +76,11 @@ export class OutlivedLeases {
 }
 
 const lastSeenAlive = (grant: Grant, moment: Nanos): Nanos => Math.max(possibleLeaseEnd(grant, moment), grant.keyLiveAt ?? 0);
+
+const isAvoidableOverrun = (expectation: Expectation): boolean =>
+  expectation.kind === 'violations' &&
+  expectation.avoidable === true &&
+  expectation.required.some((violation) => violation.class === 'overrun');
 
 const allowsOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||

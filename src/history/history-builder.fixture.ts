@@ -16,6 +16,7 @@ interface HistoryBuilderOptions {
   readonly work?: true;
   readonly allGaps?: true;
   readonly longWork?: true;
+  readonly renewed?: true;
   readonly hiddenTtl?: Millis;
   readonly reference?: Begin['reference'];
 }
@@ -37,6 +38,7 @@ export class HistoryBuilder {
     work,
     allGaps,
     longWork,
+    renewed,
     hiddenTtl,
     reference,
   }: HistoryBuilderOptions = {}) {
@@ -54,6 +56,7 @@ export class HistoryBuilder {
       ...(work && { work }),
       ...(allGaps && { allGaps }),
       ...(longWork && { longWork }),
+      ...(renewed && { renewed }),
       ...(hiddenTtl && { hiddenTtl }),
       nodes,
       expectation,

@@ -39,7 +39,7 @@ export interface Begin {
    * holder was killed or stopped; absent if it stayed.
    */
   readonly unseen?: true;
-  /** Holders of such a lock renew it. */
+  /** The preflight saw a holder renew the lock. */
   readonly renewed?: true;
   /** The resource checked fencing tokens, so that a lost update counts even if two holds overlapped. */
   readonly fenced?: true;
