@@ -12,6 +12,8 @@ import { FirstFindings } from './first-findings.ts';
 
 /** The lock's own renewals are observed on the servers, four times in each lease. Only a look at the end of the hold is exact (`leaseEnd`). */
 const OBSERVATION_INTERVAL = 1 / 4;
+/** A holder may rightly leave at the very end of its lease. Servers that count in seconds can hide this much of its last renewal. */
+const UNSEEN_RENEWAL: Nanos = nanos(2_000);
 
 export class OutlivedLeases {
   readonly #isTested: boolean;
@@ -23,7 +25,7 @@ export class OutlivedLeases {
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
     this.#isTested = (this.#isLongWork || mustLeaveInTime) && !(expectation && allowsOverrun(expectation));
-    this.#tolerance = nanos(ttl) * OBSERVATION_INTERVAL;
+    this.#tolerance = Math.max(nanos(ttl) * OBSERVATION_INTERVAL, this.#isLongWork ? 0 : UNSEEN_RENEWAL);
   }
 
   closed(hold: Hold, line: number, holds: Holds): void {
