@@ -34,7 +34,7 @@ interface Clocks {
 }
 
 /**
- * The time since the last renewal, rounded up. client-go compares renewals by whole seconds, so it may count from the start of that second.
+ * The time since the last renewal.
  *
  * The holder's `renewTime` is too old if its request was held up: waiters count from the write. It is also wrong if the holder has confused time
  * zones. So the server's own record of the write limits the age.
@@ -42,7 +42,7 @@ interface Clocks {
 const ageOf = ({ metadata: { managedFields = [] }, spec: { renewTime = '' } }: Lease, { here, server }: Clocks): Millis => {
   const writtenAt = Math.max(...managedFields.flatMap(({ time }) => (time === undefined ? [] : Date.parse(time))));
   const byServer = Math.max(0, server + SECOND - writtenAt);
-  const byHolder = here - Math.floor(Date.parse(renewTime) / SECOND) * SECOND;
+  const byHolder = here - Date.parse(renewTime);
   return byHolder >= 0 ? Math.min(byHolder, byServer) : byServer;
 };
 
