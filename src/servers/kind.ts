@@ -19,7 +19,7 @@ export interface StartContext {
   /** The nodes with these roles, in the plan's order. */
   withRole(...roles: readonly NodeRole[]): Node[];
   /** Starts these nodes, and resolves when each answers. @throws InfrastructureError with the last log line of one that does not */
-  start(nodes: readonly NodePlan[]): Promise<void>;
+  start(nodes: readonly NodePlan[], limit?: Millis): Promise<void>;
 }
 
 /** The servers of one kind, once they are ready. */
@@ -60,6 +60,8 @@ export interface ClientSupport {
   readonly answerLimit: Millis;
   /** A question for the user: why the preflight may not see the lock. */
   readonly unseenHint?: string;
+  /** What to do about a lock that the preflight does not see released. */
+  readonly releaseHint?: string;
   /** The key for a lock's name, if the key determines the server. */
   readonly keyName?: (key: string) => string;
   /** `open`: registers relays and connections, which close with the contender. */

@@ -41,9 +41,9 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal }: Start
   const all = [...plan.nodes.map((node) => connect(runtime, node)), ...plan.externalNodes.map(connectExternal)];
   const nodes = new Map(all.map((node): [string, Node] => [node.name, node]));
   const withRole = (...roles: readonly NodeRole[]): Node[] => all.filter(({ role }) => roles.includes(role));
-  const start = async (planned: readonly NodePlan[]): Promise<void> => {
+  const start = async (planned: readonly NodePlan[], limit = READY_LIMIT): Promise<void> => {
     await runtime.startNodes(planned, signal);
-    await Promise.all(planned.map(({ name }) => answered(nodes.get(name) as Node, runtime, signal)));
+    await Promise.all(planned.map(({ name }) => answered(nodes.get(name) as Node, runtime, limit, signal)));
   };
   try {
     const reachable = plan.externalNodes.map(({ name, endpoint }) => checkReachable(nodes.get(name) as Node, endpoint, links, signal));
@@ -77,8 +77,8 @@ const disconnect = async (nodes: readonly Node[]): Promise<void> => {
 };
 
 /** @throws InfrastructureError with the last line of its log, within a second if the server has ended */
-const answered = async ({ name, server }: Node, runtime: Runtime, signal: AbortSignal): Promise<void> => {
-  for (let waited = 0; waited < READY_LIMIT; waited += LOOK_EVERY) {
+const answered = async ({ name, server }: Node, runtime: Runtime, limit: Millis, signal: AbortSignal): Promise<void> => {
+  for (let waited = 0; waited < limit; waited += LOOK_EVERY) {
     const answers = await server.answered(LOOK_EVERY, signal).then(
       () => true,
       () => false,

@@ -7,6 +7,8 @@ import { kubernetesClients } from './clients.ts';
 import { ApiServer, KUBERNETES_API } from './server.ts';
 
 const STORE_LIMIT: Millis = 30_000;
+/** It needs 3 s of CPU time to start, and a busy machine may start several at once. */
+const READY_LIMIT: Millis = 90_000;
 
 const store: ServerKind = {
   ...etcd,
@@ -38,7 +40,10 @@ const apiServer: ServerKind = {
   async start({ plan, start, withRole, signal }) {
     // An API server that does not reach its etcd at once waits a second before it tries again.
     await Promise.all(withRole('api-store').map(({ server }) => server.answered(STORE_LIMIT, signal)));
-    await start(plan.nodes.filter(({ role }) => role === 'api-server'));
+    await start(
+      plan.nodes.filter(({ role }) => role === 'api-server'),
+      READY_LIMIT,
+    );
     const [node] = withRole('api-server');
     return node ? { version: await (node.server as ApiServer).version() } : {};
   },
