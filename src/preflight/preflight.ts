@@ -11,6 +11,7 @@ import type { Workload } from '../model/scenario.ts';
 import { type Millis, millis } from '../model/time.ts';
 import { can, type TopologyKind } from '../model/topology.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
+import { clientsOf } from '../servers/kinds.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import {
   expires,
@@ -151,7 +152,9 @@ const inspectFirstHold = async (
   const released = namedKeys.length > 0 ? namedKeys : await releasedKeys(bed, held, newKeys);
   if (released.length === 0)
     throw new UsageError(`${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`, {
-      hint: 'Does it release the lock, and over the connection that took it? With a pool, that may be another one.',
+      hint:
+        clientsOf(on)?.releaseHint ??
+        'Does it release the lock, and over the connection that took it? With a pool, that may be another one.',
     });
   // A program that does not wait may work for longer than its hold lasted. It then takes the line for its next attempt, and enters unasked.
   await bed.rest(UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT));

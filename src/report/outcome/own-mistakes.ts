@@ -1,7 +1,7 @@
 /** Separates the mistakes of a custom lock from failures that every lock of its kind has, and says what to change. */
 import { LOCKS } from '../../locks/catalogue.ts';
 import { list } from '../../model/phrases.ts';
-import { topologyInWords } from '../../model/topology.ts';
+import { ARRANGEMENTS, type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import { violationInWords } from '../../verdict/expectation-in-words.ts';
 import { decisiveOverlap } from '../../verdict/why.ts';
@@ -27,6 +27,8 @@ interface AdviceRule {
   readonly afterFault?: string;
   /** The advice if several servers vote. */
   readonly ofVotes?: string;
+  /** The advice of this kind of server, if it has its own. */
+  readonly onServers?: (topology: string) => string | undefined;
   /** The advice on servers whose protocol is not known. */
   readonly onOthers?: Partial<Pick<AdviceRule, 'change' | 'afterFault'>>;
 }
@@ -57,6 +59,7 @@ const ADVICE_RULES: readonly AdviceRule[] = [
   },
   {
     mistake: /:split-brain$/,
+    onServers: (topology) => ARRANGEMENTS[topology as TopologyKind]?.splitBrainAdvice,
     change:
       'look for the lock and take it in one request, go in only if its answer says that it is yours, and give each holder a value of its own.',
     ofVotes: BY_MAJORITY,
@@ -102,6 +105,7 @@ export const adviceFor = ({ mistakes = [], checks, topology }: RunResult): Advic
   const { injected, faults } = checks.find(({ name }) => name === 'coverage')?.values ?? {};
   const advice = { ...rule, ...(topology === 'other' && rule.onOthers) };
   const change =
+    rule.onServers?.(topology) ||
     (topology === 'independent' && rule.ofVotes) ||
     (Number(injected ?? faults ?? 0) > 0 && !found?.withoutFault && advice.afterFault) ||
     advice.change;

@@ -188,3 +188,9 @@ it('recommends no consensus system against an overrun', () => {
   const checks = [{ ...check('mutual-exclusion', 'fail', '', ''), findings: [overrun] }];
   expect(card([{ ...OF_ITS_KIND, checks }])).toContain('use a fencing token that the resource checks.');
 });
+
+it("gives the advice of the lock's kind of server", () => {
+  const own = { ...BAD, mistakes: ['mutual-exclusion:split-brain'] };
+  expect(card([{ ...own, topology: 'kubernetes' }])).toContain('resourceVersion');
+  expect(card([own])).not.toContain('resourceVersion');
+});
