@@ -8,6 +8,7 @@ import type { Progress } from '../../report/terminal/progress.ts';
 import { type ExecuteOptions, execute, keptInWords, writeResult } from '../../run/execute.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { concurrently, type ScheduledTask } from '../scheduling/concurrently.ts';
+import { SharedMachine } from '../scheduling/shared-machine.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { type Cell, seedOf } from '../selection/selection.ts';
@@ -38,6 +39,7 @@ export interface FinishedRun {
 /** @throws the error of a run that could not begin. It also ends all other runs. */
 export async function* runCells(cells: readonly Cell[], options: CellsOptions): AsyncGenerator<FinishedRun> {
   const { trials, retries, jobs, progress, finishedCells, hasTime, pool, ...shared } = options;
+  const machine = new SharedMachine();
   const failed = new AbortController();
   const signal = AbortSignal.any([shared.signal, failed.signal]);
   const task = (cell: Cell, trial: number, index: number): ScheduledTask<FinishedRun | undefined> => {
@@ -46,6 +48,7 @@ export async function* runCells(cells: readonly Cell[], options: CellsOptions): 
     const plan = trial === 1 ? cell.plan : planRun(scenario, lock, cell.overrides, seed);
     const isNeeded = (): boolean => !signal.aborted && !finishedCells.has(cell);
     const work = async (): Promise<FinishedRun | undefined> => {
+      using share = await machine.enter('beside others');
       using turn = await pool.turn();
       if (!isNeeded()) return undefined;
       let kept: Runtime | undefined;
@@ -53,6 +56,10 @@ export async function* runCells(cells: readonly Cell[], options: CellsOptions): 
         // Of a run that is repeated, only the servers of the last try stay.
         await kept?.[Symbol.asyncDispose]().catch((error: unknown) => progress.say(messageOf(error)));
         kept = undefined;
+        // The other runs may be the load that spoiled the earlier tries.
+        const isLastRetry = number > 1 && number > retries;
+        if (isLastRetry) share[Symbol.dispose]();
+        using _ = isLastRetry ? await machine.enter('alone') : undefined;
         using runProgress = progress.ofRun(`${scenario.name} × ${lock.name}${trials > 1 ? ` (${trial} of ${trials})` : ''}`);
         // Random faults are drawn from the seed, so a repeated run has a plan of its own.
         const ownSeed = number === 1 ? seed : `${seed}-${number}`;
