@@ -206,6 +206,15 @@ it('a story that the lock turns out not to support is left out, with the reason'
   await expect(play.tell(5_000, renewed)).rejects.toThrow(new UsageError('it renews no lease'));
 });
 
+it('a key that was not seen leaves a story out only if nobody got the lock', async () => {
+  const step: Step = { name: 'set', when: { on: 'key', nodes: 'all', state: 'present' }, limit: 500, leftOut: 'no key', let: [] };
+  play = new Play({ contenders: 1 });
+  expect(await play.tell(1_000, step)).toBe(false);
+  await play[Symbol.asyncDispose]();
+  play = new Play({ contenders: 1, waiting: ['c1'] });
+  await expect(play.tell(1_000, step)).rejects.toThrow('no key');
+});
+
 it('a story continues without a holder if the lock refuses all contenders', async () => {
   const waits = (refusable?: true): Promise<boolean | undefined> => {
     play = new Play({ ttl: 60_000 });

@@ -161,12 +161,18 @@ export class Nemesis {
       earlyExits: this.#earlyExits,
       atGate: this.#acquireGates.waiting,
     };
-    const trigger = await unlessLate(waitFor(step.when, step.atLatest ?? limit, context), 'missed', signal);
+    let wasGranted = false;
+    const stopListening = context.watch.onEvent(({ type }) => {
+      wasGranted ||= type === 'enter';
+    });
+    const trigger = await unlessLate(waitFor(step.when, step.atLatest ?? limit, context), 'missed', signal).finally(stopListening);
     this.#detention.disarm();
     const refusal = trigger === 'missed' ? this.#refusalIn(step) : undefined;
     if (trigger === 'missed' && refusal === undefined && step.atLatest === undefined) {
       log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${limit} ms`);
-      if (step.leftOut !== undefined) throw new UsageError(step.leftOut);
+      // On a busy machine, a key may come and go between two looks. That says nothing about the lock.
+      const isKeyOverlooked = step.when.on === 'key' && wasGranted;
+      if (step.leftOut !== undefined && !isKeyOverlooked) throw new UsageError(step.leftOut);
       return false;
     }
     const event = trigger === 'missed' ? undefined : trigger;

@@ -14,8 +14,15 @@ import { NemesisLog } from './nemesis-log.ts';
 import type { TriggerContext } from './triggers.ts';
 import { Watch } from './watch.ts';
 
-/** There are no servers here. */
-const NO_CLUSTER = { primary: async () => undefined, nodes: new Map(), sentinels: [] } as unknown as Cluster;
+const NODE = { name: 'redis-1' };
+/** No server runs here, so no key is ever seen. */
+const NO_CLUSTER = {
+  primary: async () => undefined,
+  nodes: new Map(),
+  sentinels: [],
+  lockNodes: [NODE],
+  observe: async () => ({}),
+} as unknown as Cluster;
 
 const notHere = (): never => {
   throw new Error('not in this process');
