@@ -140,7 +140,9 @@ export class RunningStack implements AsyncDisposable {
       if (!Running) return ExitCode === 0 && !isServer ? [] : [{ service, words: `ended with code ${ExitCode}`, isFinal: true }];
       if (isSetup) return [{ service, words: 'is taken for a setup, and has not ended', isFinal: false }];
       if (!Health?.Status || Health.Status === 'healthy') return [];
-      return [{ service, words: 'does not pass its health check', isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' }];
+      const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
+      const words = `does not pass its health check${output ? ` (${output})` : ''}`;
+      return [{ service, words, isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' }];
     };
     const delays = (await Promise.all(services.map(delaysOf))).flat();
     return delays.find(({ isFinal }) => isFinal) ?? delays[0];
