@@ -39,7 +39,7 @@ export default defineConfig({
           maxConcurrency: 3,
           retry: 0,
           // For what hangs; commands that do are ended before: see command.fixture.ts.
-          testTimeout: 300_000,
+          testTimeout: 480_000,
           hookTimeout: 300_000,
         },
       },

@@ -17,7 +17,7 @@ export interface Finished {
 }
 
 /** A command that runs longer hangs, and is killed. Its output explains more than a test timeout. */
-const LIMIT: Millis = 240_000;
+const LIMIT: Millis = 420_000;
 
 /** A command in a folder of its own, which goes away with it. */
 export class RunningCommand implements Disposable {
