@@ -35,7 +35,8 @@ const lastOneStanding: Story = {
     {
       name: 'crash',
       when: { on: 'event', type: 'enter', by: 'c1' },
-      atLatest: 3_000,
+      // A client may first wait for the dead servers, commonly for up to 5 s.
+      atLatest: 7_000,
       refusable: true,
       detain,
       inject: { kind: 'kill', nodes: 'this server' },

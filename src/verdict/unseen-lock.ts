@@ -45,7 +45,9 @@ export const unseenSplitBrain = (earlier: Grant, later: Grant, facts: Facts): st
     ];
   if (facts.session !== undefined && mayHaveExpired(later.okAt - earlier.okAt, nanos(facts.session)))
     return [`${wentDown}.`, `Either the lock of ${contender} was lost then, or its lease ended without a renewal. ${contender} worked on.`];
-  return [`${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`} without the lock of ${contender}.`];
+  return [
+    `${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`} without the lock of ${contender}, unless a client removed or ignored it.`,
+  ];
 };
 
 /** What a pass has shown about the kills, and what it has not. */
@@ -68,6 +70,7 @@ export const survivedKills = (facts: Facts): string[] => {
   else if (alone.length > 0)
     sentences.push(
       `${list(alone)} ${alone.length > 1 ? 'each ' : ''}granted nothing while the other servers were down.`,
+      'Each had only some seconds for it: a client that waits longer for dead servers needs a longer --ttl.',
       'Nothing shows which server is the primary, so it may never have been the last one: --trials 5 makes that unlikely.',
     );
   if (withHolder.length > 0 && facts.leftInTime && facts.session !== undefined)

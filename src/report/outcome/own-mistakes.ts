@@ -68,7 +68,7 @@ const ADVICE_RULES: readonly AdviceRule[] = [
       change:
         'look for the lock and take it in one request, and go in only if that succeeds. If you do so already, the server does not make that request atomic.',
       afterFault:
-        'go in only when a lease is on disk, or on most servers (MongoDB: w=majority). If the lock belongs to a connection, stop the work when that ends, and do not reconnect silently.',
+        'go in only when a lease is on disk, and with several servers on most of them (MongoDB: w=majority). If the lock belongs to a connection, stop the work when that ends, and do not reconnect silently.',
     },
   },
   { mistake: /^ledger$/, change: 'read the data when you have the lock, and write it before you give the lock back.' },
