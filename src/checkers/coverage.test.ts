@@ -265,25 +265,6 @@ describe('coverage', () => {
       expect(checkLoss(losing().exitAndRelease('c1'), violates('mutual-exclusion:split-brain', '')).verdict).toBe('inconclusive');
     });
 
-    it('accepts it under a baseline only where every lock of its kind is lost now and then', () => {
-      const accepted = { violations: [{ check: 'mutual-exclusion', class: 'split-brain' }] } as const;
-      const baseline: Expectation = { kind: 'violations', required: [], allowed: [], accepted };
-      const verdictOf = (expectation: Expectation, ofEveryLock: typeof mayViolate) => {
-        const reference = { lock: 'single', expectation: ofEveryLock('mutual-exclusion:split-brain', '') };
-        const coverage = new Coverage({
-          coverage: { faultsMeetLiveLock: false },
-          topology: 'single',
-          nodes: ['redis-1'],
-          expectation,
-          reference,
-        });
-        return runChecker(coverage, losing().exitAndRelease('c1').finish()).verdict;
-      };
-      expect(verdictOf(baseline, mayViolate)).toBe('pass');
-      expect(verdictOf(baseline, violates)).toBe('inconclusive');
-      expect(verdictOf(HOLDS, mayViolate)).toBe('inconclusive');
-    });
-
     it('finds nothing wrong where the holder leaves in time because it was told', () => {
       const leaves = (after: number): HistoryBuilder =>
         new HistoryBuilder({ ttl: 10_000, topology: 'single' })

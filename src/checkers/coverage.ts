@@ -55,7 +55,7 @@ export class Coverage implements Checker {
       ServersOfHistory,
   ) {
     this.#begin = begin;
-    this.#unmetLosses = new UnmetLosses(begin.expectation, begin.reference?.expectation);
+    this.#unmetLosses = new UnmetLosses(begin.expectation);
     this.#outlivedLeases = new OutlivedLeases(begin);
     this.#servers = new ServersLeft(begin);
   }

@@ -1,6 +1,6 @@
 /** Finds holders that lost their lock during its lease without an overlap: others could have entered, and only luck kept them out. */
 import type { Hold, Holds, LostLock } from '../history/holds.ts';
-import type { Expectation, Violation } from '../model/expectation.ts';
+import type { Expectation } from '../model/expectation.ts';
 import { list, span } from '../model/phrases.ts';
 import { type Nanos, nanos } from '../model/time.ts';
 import type { CheckResult, Finding } from '../model/verdict.ts';
@@ -21,9 +21,8 @@ export class UnmetLosses {
   readonly #open = new Map<Hold, Loss>();
   readonly #findings = new FirstFindings();
 
-  /** `reference`: the expectation of our own lock of the same kind. */
-  constructor(expectation: Expectation | undefined, reference: Expectation | undefined) {
-    this.#isAllowed = expectation !== undefined && (allowsOverlaps(expectation) || acceptsLuck(expectation, reference));
+  constructor(expectation: Expectation | undefined) {
+    this.#isAllowed = expectation !== undefined && allowsOverlaps(expectation);
   }
 
   lost(lock: LostLock, line: number, holds: Holds): void {
@@ -73,16 +72,9 @@ const isDuring = (loss: Finding, standstill: Finding): boolean => {
 /** Whether the run allows overlaps without requiring one. */
 const allowsOverlaps = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||
-  (expectation.kind === 'violations' && expectation.required.length === 0 && expectation.allowed.some(isOfLostLock));
-
-/** Every lock of this kind is lost now and then in this scenario, and the user accepts the overlap that may follow. */
-const acceptsLuck = (expectation: Expectation, reference: Expectation | undefined): boolean =>
-  reference?.kind === 'violations' &&
-  allowsOverlaps(reference) &&
-  expectation.kind === 'violations' &&
-  expectation.accepted?.violations.some(isOfLostLock) === true;
-
-const isOfLostLock = (violation: Violation): boolean => violation.check === 'mutual-exclusion' && violation.class !== 'overrun';
+  (expectation.kind === 'violations' &&
+    expectation.required.length === 0 &&
+    expectation.allowed.some((violation) => violation.check === 'mutual-exclusion' && violation.class !== 'overrun'));
 
 const sentence = ({ hold: { contender, key }, without, promoted }: LostLock): string =>
   `${contender} lost ${key} while its lease ran: ${
