@@ -286,11 +286,11 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   'etcd-trusts-the-one-before': async (one, _, cluster) => {
     const token = await tokenOf(one);
     const inLine = (count: string) => until(TTL, `${count} in line`, async () => (await lineOf(cluster)) === count || undefined);
-    const patient = (contender: string, ttl: number) =>
-      connect(named('etcd-trusts-the-one-before'), cluster, contender, ttl, undefined, { wait: '20000' });
-    // Its place ends with its lease, long before that of the holder.
-    await using before = await patient('c2', 1_000);
-    await using behind = await patient('c3', TTL);
+    const waiter = (contender: string, wait: string) =>
+      connect(named('etcd-trusts-the-one-before'), cluster, contender, TTL, undefined, { wait });
+    // The first waiter gives up long before the second would.
+    await using before = await waiter('c2', '4000');
+    await using behind = await waiter('c3', '20000');
     before.acquire(KEY, never).catch(() => {});
     await inLine('2');
     expect((await behind.acquire(KEY, never)).outcome).toBe('granted');
