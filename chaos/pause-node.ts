@@ -62,7 +62,7 @@ const onlyOneStops: Story = {
     },
     { name: 'b', when: { on: 'previous' }, let: ['c2'] },
     { name: 'back', when: { on: 'previous', plus: 'ttl' }, heal: ['pause'] },
-    // Not the holder's exit: a holder that is told of its loss has left by now.
+    // Waits for c2, since c1 may have left during the pause, when its renewals failed.
     { name: 'over', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, let: [] },
   ],
   recovery: { grants: 2, within: 20_000 },

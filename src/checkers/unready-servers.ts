@@ -21,7 +21,7 @@ interface HitHold {
 export class UnreadyServers {
   readonly #hitHolds: HitHold[] = [];
 
-  /** `holds`: those that are open when the fault begins. */
+  /** `holds`: the holds that are open when the fault begins. */
   injected(fault: FaultSpan, holds: readonly Hold[]): void {
     if (fault.kind !== 'kill') return;
     for (const hold of holds) this.#hitHolds.push({ fault, hold, wasRefused: false, nextEnterAt: Number.POSITIVE_INFINITY });

@@ -51,7 +51,7 @@ const tableWith = (sockets: readonly string[]): ReadonlyMap<string, string> => {
   return lastTable;
 };
 
-/** The outgoing connections of all processes, with those that they closed in the last minute (TIME_WAIT). Empty without /proc. */
+/** The outgoing connections of all processes, including connections closed in the last minute (TIME_WAIT). Empty without /proc. */
 export const recentConnections = (): { readonly local: string; readonly remote: string }[] => {
   const sockets = socketTable();
   const portOf = (address: string): string => address.slice(-4);

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import { membersOf } from './group-members.ts';
 
-it.runIf(process.platform === 'linux')('finds members that an earlier scan passed over, and those that started since', async () => {
+it.runIf(process.platform === 'linux')('finds members that an earlier scan passed over, and members that started since', async () => {
   const shell = spawn('sh', ['-c', 'while read -r _; do sleep 60 & echo $!; done'], { detached: true });
   const leader = shell.pid as number;
   const startMember = async (): Promise<number> => {

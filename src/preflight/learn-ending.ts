@@ -12,7 +12,7 @@ import { type Millis, millis, type Nanos } from '../model/time.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { READINESS_LIMIT } from '../servers/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
-import { checkLinksAreUsed, endHold, firstEnter, holdAgain, reportedTraits } from './preflight.ts';
+import { checkLinksAreUsed, endHold, firstEnter, holdAgain, isEnter, reportedTraits } from './preflight.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks } from './second-copy.ts';
 
@@ -25,7 +25,7 @@ export interface EndingOptions extends PreflightOptions {
 
 /** Short, to save time in the preflight and in every run. But what is left of it when a holder is killed must be longer than `AT_ONCE`. */
 const SHORTEST_TTL: Millis = 4_000;
-/** After this time the user is told what the preflight waits for. */
+/** After this time the preflight prints what it waits for. */
 const SILENT_WAIT: Millis = 5_000;
 /** A container takes seconds to restart, and a holder stays for less than half of its lease. */
 const CONTAINER_RESTART_TTL: Millis = 20_000;
@@ -68,7 +68,6 @@ const defaultLease = ({ stories = [], deployment: { usersServers } }: EndingOpti
 
 /** Waits for the first hold on servers that have just started. Until they are ready, the program may wait, be refused, or end. */
 const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: string) => void): Promise<void> => {
-  const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
   if (await bed.next(isEnter, SILENT_WAIT)) return;
   const lastLine = bed.lastLineOf(FIRST_COPY);
   say(

@@ -39,7 +39,7 @@ const QUEUE_PATIENCE: Millis = 2_500;
 
 const WORKLOAD: Workload = { contenders: 1, ttl: PREFLIGHT_TTL, hold: [0, 0], think: [0, 0], retry: [20, 60] };
 
-const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
+export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
 const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
 
 export interface PreflightResult {

@@ -1,4 +1,4 @@
-/** The addresses of a stack's servers other than their links: those that they announce, and those that would bypass the links. */
+/** The addresses that a stack's servers announce, and the direct addresses that would bypass their links. */
 import { recentConnections } from '../infra/connections.ts';
 import type { Link } from '../infra/links.ts';
 import type { NodePlan } from '../infra/plan.ts';

@@ -95,7 +95,7 @@ export class LinkedVariables implements Disposable {
     this.#folder = makeTempFolder(project);
   }
 
-  /** A program that is told ports alone expects them on 127.0.0.1, and local links have other addresses. So it gets a relay to each link. */
+  /** A program that gets only ports expects them on 127.0.0.1, and local links have other addresses. So it gets a relay to each link. */
   async prepare({ links, lockNodes }: Pick<Cluster, 'links' | 'lockNodes'>): Promise<void> {
     const used = usedNames(
       this.#variables,

@@ -1,3 +1,4 @@
+/** The time that a server of unknown protocol gets to become ready. */
 import type { Millis } from '../../model/time.ts';
 
 /**
