@@ -146,6 +146,8 @@ x-cluster: &cluster
 x-toxiproxy: &toxiproxy
   <<: *process
   image: ${TOXIPROXY_IMAGE:-ghcr.io/shopify/toxiproxy:2.12.0}
+  # With more threads, it spends CPU time on handing each packet from one to another.
+  environment: { GOMAXPROCS: "1" }
   entrypoint: [/toxiproxy]
   command: [-host, "${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}", -port, "18474", -config, /etc/toxiproxy.json]
 

@@ -16,6 +16,8 @@ const REMOVAL_LIMIT: Nanos = nanos(800);
 /** A late holder may still delete another holder's key: it has this time to report the end of its release. */
 const LATE_RELEASE: Millis = 2_000;
 const MORE_LOOKUPS = 4;
+/** Ends a wait in each attempt. Without a reason, `abort` would create an error each time, with its stack trace. */
+const OVER = new Error('the wait is over');
 
 export interface CustomLockOptions {
   readonly driver: LockDriver;
@@ -69,7 +71,7 @@ export class ObservedCustomLock implements Lock {
     }
     const pendingAcquire = this.#pendingAcquire;
     const timer = new AbortController();
-    const outcome = await Promise.race([pendingAcquire, this.#refusalsOfAttempt(timer.signal)]).finally(() => timer.abort());
+    const outcome = await Promise.race([pendingAcquire, this.#refusalsOfAttempt(timer.signal)]).finally(() => timer.abort(OVER));
     if ('answers' in outcome) return { outcome: 'refused', waits: true, reason: 'it still waits for the lock', answers: outcome.answers };
     this.#pendingAcquire = undefined;
     if (!('refused' in outcome)) return this.#granted(outcome);
@@ -79,10 +81,11 @@ export class ObservedCustomLock implements Lock {
   /** What the servers answer during an attempt that lasts its whole time. @throws the signal's reason, if the attempt is over before */
   async #refusalsOfAttempt(signal: AbortSignal): Promise<{ readonly answers: readonly NodeAnswer[] }> {
     const { key, refusals, attemptLength } = this.#options;
-    // Servers that do not show the key may block a client that sends them many requests that they do not understand.
-    const early = key === undefined ? undefined : refusals();
-    const [answers] = await Promise.all([early, pause(attemptLength, signal)]);
-    return { answers: answers ?? (await refusals()) };
+    // Most attempts are over at once, and need no lookup. Servers that do not show the key are asked last: they may block a client that sends
+    // many requests that they do not understand.
+    const answering = pause(key === undefined ? attemptLength : attemptLength / 2, signal).then(refusals);
+    const [answers] = await Promise.all([answering, pause(attemptLength, signal)]);
+    return { answers };
   }
 
   /** Waits until the released key is gone. While a session or connection still holds it, its owner would be granted the lock again at once. */
@@ -172,9 +175,9 @@ export class ObservedCustomLock implements Lock {
     const before = key !== undefined && clock.now() >= this.#leaseEnd ? await lookup.find(key) : undefined;
     const done = new AbortController();
     const keyGone = async (): Promise<void> => {
-      if (before && !isHeldBy(before, token)) await pause(LATE_RELEASE, done.signal).catch(() => {});
-      while (!done.signal.aborted) {
-        await pause(LOOKUP_INTERVAL, done.signal).catch(() => {});
+      if (before && !isHeldBy(before, token)) await pause(LATE_RELEASE, done.signal);
+      for (;;) {
+        await pause(LOOKUP_INTERVAL, done.signal);
         const found = key === undefined ? undefined : await lookup.find(key);
         if (found?.complete && !isHeldBy(found, token)) return;
       }
@@ -192,7 +195,7 @@ export class ObservedCustomLock implements Lock {
       if (error instanceof EndedError) throw error;
       return { outcome: 'unknown', reason: messageOf(error), answers: [] };
     } finally {
-      done.abort();
+      done.abort(OVER);
     }
   }
 

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { messageOf } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
+import { SUCCESSION_INTERVAL } from '../servers/server.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { successionOf } from './target.ts';
 
@@ -38,7 +39,7 @@ export const plannedFailover = defineFault({
           const now = await succession.primary();
           return now === before ? undefined : now;
         };
-        const now = await until(LIMIT, 'the planned failover', moved, signal).catch(() => undefined);
+        const now = await until(LIMIT, 'the planned failover', moved, signal, SUCCESSION_INTERVAL).catch(() => undefined);
         return {
           proved: now !== undefined,
           detail: now === undefined ? `${before ?? 'none'} is still the ${succession.title}` : succession.proof(now),

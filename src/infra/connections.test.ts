@@ -28,7 +28,10 @@ it.each(SOURCES.filter(([, , isThere]) => isThere))(
     const leader = shell.pid as number;
     try {
       await once(shell.stdout, 'data');
-      expect(await connectionsOf([leader])).toEqual(new Map([[leader, new Set([`127.0.0.1:${port}`])]]));
+      // Two runs that ask at once each get their own groups.
+      const [own, none] = await Promise.all([connectionsOf([leader]), connectionsOf([])]);
+      expect(own).toEqual(new Map([[leader, new Set([`127.0.0.1:${port}`])]]));
+      expect(none).toEqual(new Map());
     } finally {
       process.kill(-leader, 'SIGKILL');
       server.close();

@@ -1,9 +1,9 @@
 /** The TCP connections of processes, from /proc or, if there is none (macOS), from `lsof`. */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { membersOf } from './group-members.ts';
 
-const ESTABLISHED = '01';
 const LISTENING = '0A';
 const STANDARD_STREAMS = 3;
 
@@ -31,29 +31,30 @@ const socketsOf = (pid: number): readonly string[] =>
     .filter((fd) => Number(fd) >= STANDARD_STREAMS)
     .flatMap((fd) => orEmpty(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.slice(1) ?? []));
 
-/** A line of /proc/net/tcp: local address, remote address, state and inode. */
-const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)(?: +\S+){5} +(\d+)/gm;
+const TABLES = ['tcp', 'tcp6'] as const;
 
-const socketTable = () =>
-  ['tcp', 'tcp6']
-    .flatMap((table) => orEmpty(() => [...readFileSync(`/proc/self/net/${table}`, 'utf8').matchAll(SOCKET)]))
-    .map(([, local = '', remote = '', state, inode = '']) => ({ local, remote, state, inode }));
+const linesOf = (table: string, line: RegExp): readonly RegExpMatchArray[] =>
+  orEmpty(() => [...readFileSync(`/proc/self/net/${table}`, 'utf8').matchAll(line)]);
 
-let lastTable: ReadonlyMap<string, string> = new Map();
+/** A line of /proc/net/tcp: local address, remote address and state. */
+const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)/gm;
 
-/**
- * Remote addresses by inode. The kernel's table has thousands of lines after a few runs, and is slow to read. A socket keeps its peer, so the table
- * is read again only for an unknown socket.
- */
-const tableWith = (sockets: readonly string[]): ReadonlyMap<string, string> => {
-  if (sockets.every((socket) => lastTable.has(socket))) return lastTable;
-  lastTable = new Map(socketTable().flatMap(({ state, inode, remote }) => (state === ESTABLISHED ? [[inode, remote] as const] : [])));
-  return lastTable;
+/** The line of an established connection: remote address and inode. */
+const CONNECTION = /^ *\d+: \S+ (\S+) 01(?: +\S+){5} +(\d+)/gm;
+
+/** Remote addresses by inode, for each table. */
+const peers = { tcp: new Map<string, string>(), tcp6: new Map<string, string>() };
+const peerOf = (socket: string): string | undefined => peers.tcp.get(socket) ?? peers.tcp6.get(socket);
+
+/** The kernel takes 5 to 15 ms for each table. A socket keeps its peer, so a table is read again only for an unknown socket. */
+const findPeers = (sockets: readonly string[]): void => {
+  for (const table of TABLES)
+    if (!sockets.every(peerOf)) peers[table] = new Map(linesOf(table, CONNECTION).map(([, remote = '', inode = '']) => [inode, remote]));
 };
 
 /** The outgoing connections of all processes, including connections closed in the last minute (TIME_WAIT). Empty without /proc. */
 export const recentConnections = (): { readonly local: string; readonly remote: string }[] => {
-  const sockets = socketTable();
+  const sockets = TABLES.flatMap((table) => linesOf(table, SOCKET)).map(([, local = '', remote = '', state]) => ({ local, remote, state }));
   const portOf = (address: string): string => address.slice(-4);
   const listening = new Set(sockets.filter(({ state }) => state === LISTENING).map(({ local }) => portOf(local)));
   return sockets
@@ -67,8 +68,8 @@ export type GroupConnections = ReadonlyMap<number, ReadonlySet<string>>;
 export const fromProc = (leaders: readonly number[]): GroupConnections => {
   const sockets = new Map(leaders.map((leader): [number, string[]] => [leader, []]));
   for (const [pid, { group }] of membersOf(leaders)) if (pid !== group) sockets.get(group)?.push(...socketsOf(pid));
-  const table = tableWith([...sockets.values()].flat());
-  return new Map([...sockets].map(([leader, own]) => [leader, new Set(own.flatMap((socket) => table.get(socket) ?? []).map(inWords))]));
+  findPeers([...sockets.values()].flat());
+  return new Map([...sockets].map(([leader, own]) => [leader, new Set(own.flatMap((socket) => peerOf(socket) ?? []).map(inWords))]));
 };
 
 /** `n127.0.0.1:50000->127.0.0.1:6379`, `n[::1]:50000->[::1]:6379` */
@@ -96,6 +97,20 @@ export const fromLsof = async (leaders: readonly number[]): Promise<GroupConnect
   return connected;
 };
 
-/** Undefined if this machine has neither /proc nor `lsof`. */
-export const connectionsOfGroups = async (leaders: readonly number[]): Promise<GroupConnections | undefined> =>
-  existsSync('/proc/self/net/tcp') ? fromProc(leaders) : fromLsof(leaders);
+/** The groups that were asked for in this turn of the event loop. */
+let batch: { readonly leaders: number[]; readonly found: Promise<GroupConnections | undefined> } | undefined;
+
+const listBatch = async (): Promise<GroupConnections | undefined> => {
+  await setImmediate();
+  const leaders = batch?.leaders ?? [];
+  batch = undefined;
+  return existsSync('/proc/self/net/tcp') ? fromProc(leaders) : fromLsof(leaders);
+};
+
+/** Runs that ask at the same time share one listing. Undefined if this machine has neither /proc nor `lsof`. */
+export const connectionsOfGroups = async (leaders: readonly number[]): Promise<GroupConnections | undefined> => {
+  batch ??= { leaders: [], found: listBatch() };
+  batch.leaders.push(...leaders);
+  const found = await batch.found;
+  return found && new Map([...found].filter(([leader]) => leaders.includes(leader)));
+};

@@ -31,25 +31,27 @@ export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal =
 /**
  * The result of `work`, or an InfrastructureError naming `what` after `limit`. The work itself is not stopped.
  */
-export const within = async <T>(limit: Millis, what: string, work: Promise<T>, signal?: AbortSignal): Promise<T> => {
-  work.catch(() => {}); // a rejection after the limit must not end this process
-  signal?.throwIfAborted();
-  let timer: NodeJS.Timeout | undefined;
-  let stop: (() => void) | undefined;
-  const late = new Promise<never>((_, reject) => {
-    const expire = (): void => reject(new InfrastructureError(`${what}: no answer within ${limit} ms`));
+export const within = <T>(limit: Millis, what: string, work: Promise<T>, signal?: AbortSignal): Promise<T> =>
+  new Promise((resolve, reject) => {
+    const cleanUp = (): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', stop);
+    };
+    const fail = (error: unknown): void => {
+      cleanUp();
+      reject(error);
+    };
+    const stop = (): void => fail(signal?.reason);
+    const expire = (): void => fail(new InfrastructureError(`${what}: no answer within ${limit} ms`));
     // If this process was stopped for a while, the answer may have arrived unread. `setImmediate` lets it be read first.
-    timer = setTimeout(() => setImmediate(expire), limit);
-    stop = () => reject(signal?.reason);
-    signal?.addEventListener('abort', stop, { once: true });
+    const timer = setTimeout(() => setImmediate(expire), limit);
+    work.then((result) => {
+      cleanUp();
+      resolve(result);
+    }, fail);
+    if (signal?.aborted) stop();
+    else signal?.addEventListener('abort', stop);
   });
-  try {
-    return await Promise.race([work, late]);
-  } finally {
-    clearTimeout(timer);
-    if (stop) signal?.removeEventListener('abort', stop);
-  }
-};
 
 /** Like `within`. Any other error of `work` becomes an InfrastructureError that names `what` too. */
 export const namedWithin = async <T>(limit: Millis, what: string, work: Promise<T>): Promise<T> => {

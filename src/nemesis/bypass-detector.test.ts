@@ -63,6 +63,15 @@ it.each([
   expect(unproved()).toEqual([]);
 });
 
+it('goes on looking when the detector of another run has ended', async () => {
+  const { injectedFaults, log } = play;
+  new BypassDetector({ cluster: CLUSTER, connections: async () => undefined, injectedFaults, log })[Symbol.dispose]();
+  cut('c1>redis-1');
+  connected = { c1: ['127.0.0.1:1'] };
+  await play.stage.wait(LOOKS);
+  expect(unproved()).toHaveLength(1);
+});
+
 it('looks only while a fault of a link is in force', async () => {
   connected = { c2: ['127.0.0.1:1'] };
   await play.stage.wait(LOOKS);

@@ -16,23 +16,30 @@ export interface BypassDetectorOptions {
 }
 
 export class BypassDetector implements Disposable {
+  /** The detectors of all runs look at the same moment, so that the machine's connections are listed once. */
+  static readonly #all = new Set<BypassDetector>();
+  static #timer: NodeJS.Timeout | undefined;
+
   readonly #options: BypassDetectorOptions;
   /** Each fault is reported once. */
   readonly #reported = new Set<InjectedFault>();
-  readonly #timer: NodeJS.Timeout;
   /** Listing the connections may take longer than the interval between two looks. */
   #isLooking = false;
-  #isDisposed = false;
 
   constructor(options: BypassDetectorOptions) {
     this.#options = options;
-    this.#timer = setInterval(() => {
-      if (this.#isLooking) return;
-      this.#isLooking = true;
-      void this.#look().finally(() => {
-        this.#isLooking = false;
-      });
+    if (BypassDetector.#all.add(this).size > 1) return;
+    BypassDetector.#timer = setInterval(() => {
+      for (const detector of BypassDetector.#all) detector.#lookUnlessBusy();
     }, LOOK_EVERY);
+  }
+
+  #lookUnlessBusy(): void {
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    void this.#look().finally(() => {
+      this.#isLooking = false;
+    });
   }
 
   async #look(): Promise<void> {
@@ -40,7 +47,7 @@ export class BypassDetector implements Disposable {
     const faults = injectedFaults.active.filter((named) => !this.#reported.has(named) && this.#linksOf(named).length > 0);
     if (faults.length === 0) return;
     const connected = [...((await connections()) ?? [])];
-    if (this.#isDisposed) return;
+    if (!BypassDetector.#all.has(this)) return;
     for (const named of faults) {
       const [first] = connected.flatMap(([contender, addresses]) => {
         const reached = this.#bypassed(named, contender, addresses);
@@ -68,7 +75,7 @@ export class BypassDetector implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#isDisposed = true;
-    clearInterval(this.#timer);
+    BypassDetector.#all.delete(this);
+    if (BypassDetector.#all.size === 0) clearInterval(BypassDetector.#timer);
   }
 }

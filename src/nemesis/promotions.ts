@@ -2,7 +2,7 @@
 import { until } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { Cluster } from '../servers/cluster.ts';
-import type { Succession } from '../servers/server.ts';
+import { SUCCESSION_INTERVAL, type Succession } from '../servers/server.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { unlessLate } from './unless-late.ts';
 
@@ -33,7 +33,7 @@ export class Promotions {
     const { log, signal, progress } = this.#options;
     progress(`waiting for ${what}`);
     const looking = what === 'promotion' ? this.#promoted() : this.#demoted();
-    const node = await unlessLate(until(limit, what, looking, signal), undefined, signal);
+    const node = await unlessLate(until(limit, what, looking, signal, SUCCESSION_INTERVAL), undefined, signal);
     if (node === undefined) {
       log.milestone(
         step,

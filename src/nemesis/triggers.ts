@@ -61,6 +61,9 @@ const gatherAtAcquireGate = async ({ contenders, watch, signal, atGate }: Trigge
   if (!all()) await watch.next(all, limit, signal);
 };
 
+/** A key may come and go within milliseconds. Waiting for its end takes up to a lease. */
+const KEY_INTERVAL = { present: 2, absent: 25 } as const satisfies Record<string, Millis>;
+
 /** Resolves when the key is present, or absent, on all these nodes, as seen over their admin links. */
 const waitForKey = async (
   { nodes: selector, state }: Extract<Trigger, { on: 'key' }>,
@@ -77,7 +80,7 @@ const waitForKey = async (
     };
     return nodes.every(is) || undefined;
   };
-  await until(limit, `${key} ${state} on ${String(selector)}`, seen, signal, 2);
+  await until(limit, `${key} ${state} on ${String(selector)}`, seen, signal, KEY_INTERVAL[state]);
 };
 
 /**

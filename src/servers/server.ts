@@ -146,3 +146,6 @@ export interface Succession {
   /** Waits until the servers that elect a primary hear nothing of the node. @returns false if some still do after a while */
   isIsolated(node: string, signal: AbortSignal): Promise<boolean>;
 }
+
+/** How often to ask who leads. An election takes a second or more, and each question goes to several servers. */
+export const SUCCESSION_INTERVAL: Millis = 40;

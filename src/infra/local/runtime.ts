@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { until } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
@@ -87,7 +88,10 @@ export class LocalRuntime implements Runtime {
   }
 
   async startNodes(nodes: readonly NodePlan[]): Promise<void> {
-    for (const node of nodes) this.#launch(node.service, node.namespace, node.processControls ? this.#preload : undefined);
+    for (const node of nodes) {
+      this.#launch(node.service, node.namespace, node.processControls ? this.#preload : undefined);
+      await setImmediate(); // a launch blocks the event loop, on which other runs time their probes
+    }
   }
 
   #processControls(node: string): string {
