@@ -11,7 +11,7 @@ export const cut = defineFault({
   kind: 'cut',
   sentence: "Black-hole contenders' links to nodes: upstream the command never arrives, downstream it is applied and the answer lost.",
   parameters,
-  needs: (spec) => ({ ...linkNeeds(spec), abilities: spec.direction === 'both' ? [] : ['protocol'] }),
+  needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: spec.direction === 'both' ? [] : ['protocol'] }),
   aim: (spec, context) =>
     aimAtLinks(context, spec, `cut (${spec.direction})`, async (probed) => {
       const seeArrival = await prepareArrival(probed);

@@ -67,6 +67,8 @@ export interface FaultNeeds {
   readonly nodesWithOwnLinks: readonly string[];
   /** Contenders that must have links of their own. */
   readonly contenders: readonly string[] | 'all';
+  /** Contenders' links that can be taken down (src/infra/outage.ts). */
+  readonly outages: boolean;
   /** Servers whose processes we may end, stop or slow: those that we started. */
   readonly processes: boolean;
   /** What the servers must be able to do. */
@@ -82,6 +84,7 @@ export interface FaultNeeds {
 const NO_NEEDS: FaultNeeds = {
   nodesWithOwnLinks: [],
   contenders: [],
+  outages: false,
   processes: false,
   abilities: [],
   processControls: false,

@@ -20,7 +20,7 @@ export const killContender = defineFault({
     'SIGKILL contenders, every process of their group; each starts again as its next incarnation when healed. ' +
     '`unnoticed`: as if their machines had lost power, so that no server hears of it.',
   parameters,
-  needs: ({ contender, unnoticed }) => (unnoticed ? linkNeeds({ from: contender }) : {}),
+  needs: ({ contender, unnoticed }) => (unnoticed ? { ...linkNeeds({ from: contender }), outages: true } : {}),
   async aim({ contender, unnoticed }, context) {
     const { contenders, activeEffects } = context;
     const death = aimAtContenders(context, contender, 'kill', (name) => {

@@ -33,7 +33,7 @@ export const slowClose = defineFault({
   kind: 'slow-close',
   sentence: "Delay the end of connections on contenders' links to nodes.",
   parameters,
-  needs: (spec) => ({ ...linkNeeds(spec), abilities: ['redis'] }),
+  needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: ['redis'] }),
   aim: (spec, context) =>
     aimAtLinks(context, spec, `delay the end of connections by ${spec.delay} ms`, async ({ link, floor }) => {
       const { clock } = context;

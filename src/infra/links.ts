@@ -69,8 +69,8 @@ export class Link {
     this.#outage = new Outage(proxy);
   }
 
-  /** Must be called once, before the first connection. */
-  async prepare(): Promise<void> {
+  /** Lets the link be taken down. Must be called once, before the first connection. */
+  async prepareOutages(): Promise<void> {
     if (this.ofContenders) await this.#outage.install();
   }
 
@@ -213,7 +213,6 @@ export const openLinks = async (runtime: Runtime, namespace: NamespacePlan, sign
   const links = namespace.links.map(
     (plan) => new Link(plan, runtime.address(namespace.name, plan.port), proxies[plan.name] as ToxiproxyProxy),
   );
-  await Promise.all(links.map((link) => link.prepare()));
   const check = async (limit: Millis): Promise<void> => {
     const found = await answerTo(`listing the links of ${namespace.name}`, toxiproxy.getAll(), limit);
     if (links.some(({ name }) => !(name in found)))

@@ -89,6 +89,8 @@ export interface ClusterPlan {
   /** The servers to start. */
   readonly nodes: readonly NodePlan[];
   readonly externalNodes: readonly ExternalNode[];
+  /** Whether contenders' links can be taken down. Their toxics for that take CPU time for each connection and each packet. */
+  readonly outages: boolean;
   /** The scenario's settings that are applied after the servers have started. */
   readonly settings: Servers;
   /** The process of `--setup`, which ends when it has prepared the servers. */

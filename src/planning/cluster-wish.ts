@@ -15,6 +15,7 @@ export const clusterRequirements = ({ topology, story, needs }: RunPlan): Cluste
   apart: needs.nodesWithOwnLinks,
   contenders: { apart: needs.contenders, others: needs.contenders.length < story.workload.contenders },
   ...(story.servers && { servers: story.servers }),
+  outages: needs.outages,
   processControls: needs.processControls,
 });
 

@@ -60,6 +60,7 @@ describe('planRun', () => {
     expect(needs({ kind: 'kill', nodes: 'redis-1' })).toEqual({
       nodesWithOwnLinks: [],
       contenders: [],
+      outages: false,
       processControls: false,
       contenderClocks: false,
       throttleCounts: false,
@@ -69,6 +70,17 @@ describe('planRun', () => {
     expect(checkFault({ kind: 'cut-replication', to: ['redis-7'] }).needs.nodesWithOwnLinks).toEqual(['redis-7']);
     expect(needs({ kind: 'step-clock', nodes: 'all', by: 500 }).processControls).toBe(true);
     expect(needs({ kind: 'step-contender-clock', contender: 'c1', by: 500 }).contenderClocks).toBe(true);
+  });
+
+  it.each([
+    [{ kind: 'cut', nodes: 'all', direction: 'both' }, true],
+    [{ kind: 'isolate', nodes: 'redis-1' }, true],
+    [{ kind: 'slow-close', nodes: 'all', delay: 100 }, true],
+    [{ kind: 'kill-contender', contender: 'c1', unnoticed: true }, true],
+    [{ kind: 'kill-contender', contender: 'c1' }, false],
+    [{ kind: 'latency', nodes: 'all', latency: 50 }, false],
+  ])('for %j asks for links that can be taken down: %s', (fault, outages) => {
+    expect(planRun(scenarioOf({ steps: [fault].map(inject) }), 'redlock', NOTHING, 's').needs.outages).toBe(outages);
   });
 
   it('makes steps of the faults that the seed draws: the same for the same seed, and each healed before the next', () => {

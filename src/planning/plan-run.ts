@@ -46,7 +46,7 @@ export interface RunPlan {
   readonly reference?: Reference;
   readonly lockOptions: Readonly<Record<string, string>>;
   /** What its faults need from the machine and from the links. */
-  readonly needs: Pick<FaultNeeds, 'nodesWithOwnLinks' | 'processControls' | 'contenderClocks' | 'throttleCounts'> & {
+  readonly needs: Pick<FaultNeeds, 'nodesWithOwnLinks' | 'outages' | 'processControls' | 'contenderClocks' | 'throttleCounts'> & {
     readonly contenders: readonly string[];
   };
 }
@@ -133,6 +133,7 @@ const needsOf = ({ steps, workload }: Story): RunPlan['needs'] => {
   return {
     nodesWithOwnLinks: [...new Set(each.flatMap(({ nodesWithOwnLinks: apart }) => apart))],
     contenders: everyone ? contenderNames(workload.contenders) : [...new Set(named)],
+    outages: each.some(({ outages }) => outages),
     processControls: each.some(({ processControls }) => processControls),
     contenderClocks: each.some(({ contenderClocks }) => contenderClocks),
     throttleCounts: each.some(({ throttleCounts: counters }) => counters),

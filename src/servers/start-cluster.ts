@@ -38,6 +38,7 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal }: Start
   await runtime.startNamespaces(plan.namespaces, signal);
   const namespaces = await Promise.all(plan.namespaces.map((namespace) => openLinks(runtime, namespace, signal)));
   const links = namespaces.flatMap((namespace) => namespace.links);
+  if (plan.outages) await Promise.all(links.map((link) => link.prepareOutages()));
   const all = [...plan.nodes.map((node) => connect(runtime, node)), ...plan.externalNodes.map(connectExternal)];
   const nodes = new Map(all.map((node): [string, Node] => [node.name, node]));
   const withRole = (...roles: readonly NodeRole[]): Node[] => all.filter(({ role }) => roles.includes(role));

@@ -17,6 +17,8 @@ export interface ClusterRequirements {
   readonly contenders?: { readonly apart: readonly string[]; readonly others: boolean };
   /** Settings that replace those of the file. */
   readonly servers?: Servers;
+  /** Whether contenders' links can be taken down. Default: they can. */
+  readonly outages?: boolean;
   /** Whether nodes that store keys run with native/preload.c. */
   readonly processControls?: boolean;
 }
@@ -162,7 +164,7 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
   const namespaces = [...groups].map(([group, members]) =>
     withOwnLinks(onlyNeeded(mergeNamespaces(file, members, names, group), nodes), contenders),
   );
-  return { namespaces, nodes, externalNodes: [], settings: wish.servers ?? {}, file: file.path };
+  return { namespaces, nodes, externalNodes: [], outages: wish.outages ?? true, settings: wish.servers ?? {}, file: file.path };
 };
 
 /** @throws UsageError if the scenario names a node that this topology does not have */
