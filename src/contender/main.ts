@@ -2,10 +2,8 @@
  * The process of a contender. The conductor starts it. It ends on request, or when the conductor is gone. If nothing is left of a run in it, it
  * stays for another one.
  */
-import { closeSync, openSync } from 'node:fs';
 import { EndedError } from '../custom-lock/driver.ts';
 import { HistoryWriter } from '../history/writer.ts';
-import { processTable } from '../infra/process-table.ts';
 import { hasProcessorTime } from '../infra/processor-time.ts';
 import type { CustomLockAssignment } from '../model/custom-lock.ts';
 import { pause } from '../model/deadline.ts';
@@ -20,6 +18,7 @@ import { Loop } from './loop.ts';
 import { ProgramStops } from './program-stops.ts';
 import type { Assignment, FromContender, ToContender } from './protocol.ts';
 import { Recorder } from './recorder.ts';
+import { isClean, writeOutputTo } from './reuse.ts';
 
 /** Resolves when the message is written. If this process ended earlier, a message in a full channel would be lost. */
 const tell = (message: FromContender): Promise<void> =>
@@ -27,6 +26,18 @@ const tell = (message: FromContender): Promise<void> =>
     if (process.connected) process.send?.(message, undefined, undefined, () => written());
     else written();
   });
+
+let hasUnreportedLines = false;
+
+/** Lines that are written together wake the conductor once. */
+const reportLines = (): void => {
+  if (hasUnreportedLines) return;
+  hasUnreportedLines = true;
+  process.nextTick(() => {
+    hasUnreportedLines = false;
+    void tell({ type: 'wrote' });
+  });
+};
 
 const CONNECT_AGAIN: Millis = 50;
 /** A program that keeps ending while its server is down is started more slowly after that. The longer its lease, the longer such a fault lasts. */
@@ -46,8 +57,10 @@ class Run {
   readonly recovery = new Promise<void>((resolve) => {
     this.recover = resolve;
   });
+  watchPauses = (): void => {};
   lock: Lock | undefined;
   gates: Gates | undefined;
+  writer: HistoryWriter | undefined;
   recorder: Recorder | undefined;
 }
 
@@ -57,7 +70,8 @@ const runContender = async (assignment: Assignment): Promise<void> => {
   const { name, incarnation, resource, key, workload, servers } = assignment;
   const clock = clockFrom(assignment.origin);
   const writer = new HistoryWriter({ file: assignment.history, writer: name, incarnation, clock });
-  using lines = new Recorder(writer, clock, () => void tell({ type: 'wrote' }));
+  using lines = new Recorder(writer, clock, reportLines);
+  run.writer = writer;
   run.recorder = lines;
   const gates = new Gates((line) => lines.record(line));
   run.gates = gates;
@@ -70,13 +84,18 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     assignment.customLock?.source.kind === 'program' && hasProcessorTime()
       ? new ProgramStops({ clock, record: (gap) => lines.record({ type: 'gap', ...gap, program: true }) })
       : undefined;
+  // Watching takes CPU time, and pauses before the workload do not matter.
+  run.watchPauses = () => {
+    lines.watchGaps();
+    stops?.start();
+  };
   const done = (): Promise<void> => {
     stops?.[Symbol.dispose]();
     const count = lines.end({ type: 'stopped', pid: process.pid });
-    writer[Symbol.dispose]();
     return tell({ type: 'done', count });
   };
   if (assignment.customLock?.traits?.work !== undefined) {
+    run.watchPauses(); // its work does not wait for `go`
     ready();
     await gates.pass('acquire');
     await runOwnWork(assignment, assignment.customLock);
@@ -159,11 +178,13 @@ const describe = async (file: string): Promise<void> => {
   process.exit();
 };
 
-/** Reports that the custom lock's program has ended, and ends this process. The conductor starts both again, as a supervisor would. */
-const endWith = (error: EndedError): void => {
-  const { message, asking } = error;
-  run.recorder?.record({ type: 'error', message });
-  void tell({ type: 'ended', message, asking, count: run.recorder?.count ?? 0 }).then(() => process.kill(-process.pid, 'SIGKILL'));
+/** Ends this process with all that its program has left behind. */
+const killGroup = (): void => void process.kill(-process.pid, 'SIGKILL');
+
+/** Reports that the custom lock's program has ended. The conductor starts a new incarnation, as a supervisor would. */
+const reportEnd = ({ message, asking }: EndedError): Promise<void> => {
+  const count = run.recorder?.end({ type: 'error', message }) ?? 0;
+  return tell({ type: 'ended', message, asking, count });
 };
 
 const fail = (error: unknown): void => {
@@ -188,54 +209,36 @@ const wall = (): Millis => clockFrom('0').wall();
 
 /** An uncaught error of a custom lock's library would end the user's process too. Only a custom lock has `traits`. */
 const thrown = (error: unknown): void => {
-  if (run.lock?.traits) endWith(new EndedError(`it threw: ${messageOf(error)}`, false));
+  if (run.lock?.traits) void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false)).then(killGroup);
   else fail(error);
 };
 
-/** The channel to the conductor, and files. */
-const HARMLESS: readonly string[] = ['PipeWrap', 'FSReqCallback'];
-const CLOSING_LIMIT: Millis = 200;
-const CLOSING_INTERVAL: Millis = 10;
-
-/** Whether the run has left nothing behind: no timer, no connection, and no process of its program. */
-const isClean = async ({ customLock }: Assignment): Promise<boolean> => {
-  const isIdle = (): boolean => process.getActiveResourcesInfo().every((resource) => HARMLESS.includes(resource));
-  for (let waited = 0; !isIdle(); waited += CLOSING_INTERVAL) {
-    if (waited >= CLOSING_LIMIT) return false;
-    await pause(CLOSING_INTERVAL);
-  }
-  return !customLock || processTable.statesOfGroup(process.pid).length === 1;
-};
-
-/** Output goes to another file from now on. The system gives a new file the lowest number that is free. */
-const writeOutputTo = (file: string): void => {
-  for (const output of [1, 2]) {
-    closeSync(output);
-    openSync(file, 'a');
-  }
+/** Runs one incarnation. Then this process waits for another assignment, or ends. */
+const serve = async (assignment: Assignment): Promise<void> => {
+  let hasDied = false;
+  await runContender(assignment).catch((error: unknown) => {
+    if (!(error instanceof EndedError)) throw error;
+    hasDied = true;
+    return reportEnd(error);
+  });
+  run.writer?.[Symbol.dispose]();
+  if (assignment.mayStay && (await isClean(assignment))) return tell({ type: 'idle' });
+  process.exitCode = 0;
+  if (hasDied || assignment.customLock?.source.kind === 'program') killGroup();
+  process.disconnect();
 };
 
 process.on('uncaughtException', thrown);
 process.on('unhandledRejection', thrown);
 process.on('disconnect', () => {
   // The conductor is gone: end this process and all its child processes.
-  if (process.exitCode === undefined) process.kill(-process.pid, 'SIGKILL');
+  if (process.exitCode === undefined) killGroup();
   process.exit();
 });
 process.on('message', (message: ToContender) => {
   switch (message.type) {
     case 'assignment':
-      runContender(message).then(
-        async () => {
-          if (message.mayStay && (await isClean(message))) return tell({ type: 'idle' });
-          process.exitCode = 0;
-          // This also ends processes that the program has left behind.
-          if (message.customLock?.source.kind === 'program') process.kill(-process.pid, 'SIGKILL');
-          process.disconnect();
-        },
-        (error: unknown) => (error instanceof EndedError ? endWith(error) : fail(error)),
-      );
-      return;
+      return void serve(message).catch(fail);
     case 'log':
       // The first message of another run. A `stop` for the last one may still have come after `idle`.
       run = new Run();
@@ -243,6 +246,7 @@ process.on('message', (message: ToContender) => {
     case 'load':
       return void import('../custom-lock/connect.ts').then(() => tell({ type: 'loaded' }));
     case 'go':
+      run.watchPauses();
       return run.start();
     case 'gate':
       if (message.closed) run.gates?.close(message.gate, message.atMost);

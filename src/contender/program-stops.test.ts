@@ -6,7 +6,7 @@ import { ProgramStops } from './program-stops.ts';
 const stopsOf = (looks: readonly (readonly [ran: number, waited: number, stopped?: true])[]): number[][] => {
   let now = 0;
   const stops: number[][] = [];
-  const times = looks.map(([ran, waited, stopped = false]) => ({
+  const times = [[0, 0] as const, ...looks].map(([ran, waited, stopped = false]) => ({
     threads: new Map([[7, { ran: nanos(ran), waited: nanos(waited) }]]),
     stopped,
   }));
@@ -16,6 +16,7 @@ const stopsOf = (looks: readonly (readonly [ran: number, waited: number, stopped
     record: ({ from, to, cpu }) => stops.push([from, to, cpu].map((time) => time / 1e6)),
     look: () => times.shift() ?? { threads: new Map(), stopped: false },
   });
+  program.start();
   while (times.length > 0) {
     now += 100;
     program.look();

@@ -2,7 +2,7 @@
  * Records when a custom lock's program could not run: it was stopped, or other processes used the CPU. Time in which it sleeps or works does not
  * count.
  */
-import { descendantsOf, type ProgramTime, programTime, type ThreadTime } from '../infra/processor-time.ts';
+import { descendantsOf, ProgramMeter, type ProgramTime, type ThreadTime } from '../infra/processor-time.ts';
 import type { Gap } from '../model/event.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../model/time.ts';
 
@@ -32,21 +32,29 @@ interface Share {
 
 export class ProgramStops implements Disposable {
   readonly #options: ProgramStopsOptions;
+  readonly #meter = new ProgramMeter();
   readonly #look: () => ProgramTime;
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
+  #isDisposed = false;
   #threads: ReadonlyMap<number, ThreadTime> = new Map();
-  #lastAt: Nanos;
+  #lastAt: Nanos = 0;
   #wasStopped = false;
   /** The total CPU time at each measurement. */
-  readonly #ran: { readonly at: Nanos; readonly sum: Nanos }[];
+  readonly #ran: { readonly at: Nanos; readonly sum: Nanos }[] = [];
   /** The stop that has not ended yet. */
   #stop: { readonly from: Nanos; to: Nanos } | undefined;
 
   constructor(options: ProgramStopsOptions) {
     this.#options = options;
-    this.#look = options.look ?? lookAtPrograms();
-    this.#lastAt = options.clock.now();
-    this.#ran = [{ at: this.#lastAt, sum: 0 }];
+    this.#look = options.look ?? lookAtPrograms(this.#meter);
+  }
+
+  /** Stops are recorded from now on. */
+  start(): void {
+    if (this.#timer || this.#isDisposed) return;
+    this.#threads = this.#look().threads;
+    this.#lastAt = this.#options.clock.now();
+    this.#ran.push({ at: this.#lastAt, sum: 0 });
     this.#timer = setInterval(() => this.look(), LOOK_EVERY);
   }
 
@@ -77,7 +85,9 @@ export class ProgramStops implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#isDisposed = true;
     clearInterval(this.#timer);
+    this.#meter[Symbol.dispose]();
     this.#write();
   }
 }
@@ -92,11 +102,11 @@ const shareSince = (before: ReadonlyMap<number, ThreadTime>, now: ReadonlyMap<nu
   return { ran, waited };
 };
 
-const lookAtPrograms = (): (() => ProgramTime) => {
+const lookAtPrograms = (meter: ProgramMeter): (() => ProgramTime) => {
   let [pids, looks]: [number[], number] = [[], 0];
   return () => {
-    if (looks % SEARCH_EVERY === 0) pids = descendantsOf(process.pid);
+    if (looks % SEARCH_EVERY === 0 || pids.length === 0) pids = descendantsOf(process.pid);
     looks += 1;
-    return programTime(pids);
+    return meter.measure(pids);
   };
 };

@@ -14,6 +14,7 @@ it('says when its event loop did not run, before the line that comes after it', 
   using recorder = new Recorder(stage.writer('c1'), clock, () => {
     wrote += 1;
   });
+  recorder.watchGaps();
   recorder.record({ type: 'started', pid: 1 });
   now = 50; // not yet a gap
   recorder.record({ type: 'enter', op: 1, key: 'k' });
@@ -32,10 +33,21 @@ it('says so too where nothing else is to be said', async () => {
   stage = new Stage();
   let late = 0;
   const clock = { ...stage.clock, now: () => stage.clock.now() + nanos(late) };
-  using _ = new Recorder(stage.writer('c1'), clock, () => {});
+  using recorder = new Recorder(stage.writer('c1'), clock, () => {});
+  recorder.watchGaps();
   await stage.wait(500);
   expect(stage.history).toEqual([]);
   late = 200;
-  await stage.wait(10);
-  expect(stage.history).toMatchObject([{ type: 'gap', from: nanos(500), to: nanos(710) }]);
+  await stage.wait(20);
+  expect(stage.history).toMatchObject([{ type: 'gap', from: nanos(500), to: nanos(720) }]);
+});
+
+it('takes no time before the workload for a gap', async () => {
+  stage = new Stage();
+  using recorder = new Recorder(stage.writer('c1'), stage.clock, () => {});
+  recorder.record({ type: 'started', pid: 1 });
+  await stage.wait(500);
+  recorder.watchGaps();
+  recorder.record({ type: 'enter', op: 1, key: 'k' });
+  expect(stage.history.map(({ type }) => type)).toEqual(['started', 'enter']);
 });

@@ -3,16 +3,17 @@ import type { HistoryWriter } from '../history/writer.ts';
 import type { Body } from '../model/event.ts';
 import { type Clock, type Nanos, nanos } from '../model/time.ts';
 
-const TICK = 10;
+/** A gap begins up to this long before the pause. It must stay below the tolerance in history/grant.ts. Each tick wakes the process. */
+const TICK = 20;
 const GAP = nanos(50);
 
 export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
   readonly #wrote: () => void;
-  readonly #timer: NodeJS.Timeout;
-  #lastTick: Nanos;
-  #lastCpu = cpu();
+  #timer: NodeJS.Timeout | undefined;
+  #lastTick: Nanos = Number.POSITIVE_INFINITY;
+  #lastCpu: Nanos = 0;
   #ended = false;
   /** Records whether the custom lock's program is still in the critical section. Called after each gap. */
   recordIfInside: (() => Promise<void>) | undefined;
@@ -21,14 +22,19 @@ export class Recorder implements Disposable {
     this.#writer = writer;
     this.#clock = clock;
     this.#wrote = wrote;
-    this.#lastTick = clock.now();
+  }
+
+  /** Gaps are recorded from now on. */
+  watchGaps(): void {
+    if (this.#timer || this.#ended) return;
     this.#timer = setInterval(() => this.#tick(), TICK);
+    this.#tick();
   }
 
   /** Writes an event with the current time. A gap that has just ended is written before it. */
   record(body: Body): void {
     if (this.#ended) return;
-    this.#tick();
+    if (this.#timer) this.#tick();
     this.#writer.append(body, this.#clock.now());
     this.#wrote();
   }

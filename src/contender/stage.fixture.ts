@@ -91,6 +91,7 @@ export class Stage implements AsyncDisposable {
     { workload = WORKLOAD, lock = this.lock, wrote = () => {} }: { workload?: Workload; lock?: Lock; wrote?: () => void } = {},
   ): Actor {
     const recorder = new Recorder(this.writer(name), this.clock, wrote);
+    recorder.watchGaps();
     const gates = new Gates((line) => recorder.record(line));
     const stop = new AbortController();
     let recover = (): void => {};

@@ -52,7 +52,7 @@ export class StoryRunner implements Disposable {
 
   /** @returns undefined if the signal has cut the run short */
   async run({ story, seed, name, lock = this.subject.lock, signal }: StoryRun): Promise<RunResult | undefined> {
-    using turn = await this.#options.pool?.turn();
+    using turn = await this.#options.pool?.testbedStarts.take();
     if (signal.aborted) return undefined;
     const result = await execute(planStory(story, { ...this.subject, lock }, seed, name), {
       ...this.#options,

@@ -19,6 +19,9 @@ export interface ProcStat {
 /** The first twenty fields after the process name, which is in parentheses and may itself contain spaces and parentheses. See proc(5). */
 const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
 
+/** The state in the content of a `stat` file, or in its beginning. */
+export const stateIn = (stat: string): string => fieldsOf(stat)[0] ?? '';
+
 /** The CPU time in the content of a `stat` file. */
 export const cpuIn = (stat: string): Millis =>
   TICK *

@@ -59,7 +59,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool } = options;
   const { compose = readComposeFile(composePath()), onKept = (servers) => progress.say(keptInWords(servers)) } = options;
   const { deployment = { mode: await chooseMode('auto', progress.say) } } = options;
-  using turn = options.turn ?? (await pool?.turn());
+  using turn = options.turn ?? (await pool?.testbedStarts.take());
   using _ = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story), options.signal);
   const { signal } = deadline;

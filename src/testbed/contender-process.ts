@@ -33,6 +33,9 @@ export interface ContenderProcessOptions {
 
 type ContenderReply = Extract<FromContender, { readonly id: number }>;
 
+/** Shared by all contenders, since a late reply may reach the next contender of the same process. */
+let lastRequestId = 0;
+
 export class ContenderProcess {
   readonly name: string;
   readonly incarnation: number;
@@ -46,7 +49,6 @@ export class ContenderProcess {
   #becomeReady = (): void => {};
   #notReady = (_: Error): void => {};
   #becomeIdle = (): void => {};
-  #nextId = 1;
   #alive = true;
   /** We killed it: that is not a failure. */
   #killed = false;
@@ -142,10 +144,12 @@ export class ContenderProcess {
 
   /** The process is no longer this contender's. */
   #giveBack(): void {
+    this.signal('SIGCONT'); // a fault may have stopped it after its last message
     this.#alive = false;
     for (const event of ['message', 'exit', 'close', 'error']) this.#child.removeAllListeners(event);
     this.#options.pool?.keep(this.#child);
     this.#becomeIdle();
+    if (this.#programEnd) this.#closed(null, null);
   }
 
   /** A process that ends without `done` has died. */
@@ -173,8 +177,8 @@ export class ContenderProcess {
 
   /** Resolves to the reply, or to undefined if the process dies. */
   ask(message: (id: number) => ToContender): Promise<ContenderReply | undefined> {
-    const id = this.#nextId;
-    this.#nextId += 1;
+    lastRequestId += 1;
+    const id = lastRequestId;
     const reply = new Promise<ContenderReply>((resolve) => this.#replies.set(id, resolve));
     this.tell(message(id));
     return Promise.race([reply, this.ended.then(() => undefined)]);

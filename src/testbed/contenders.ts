@@ -19,6 +19,8 @@ import type { TestbedPool } from './testbed-pool.ts';
 
 /** Generous, for busy machines. */
 const READY_LIMIT: Millis = 60_000;
+/** A program that takes longer to start may be waiting rather than working. */
+const LONGEST_TURN: Millis = 750;
 /** A stopped or blocked contender does not answer. */
 const LOOK_LIMIT: Millis = 100;
 const GATE_LIMIT: Millis = 30_000;
@@ -118,13 +120,18 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** Sends the assignments, and resolves when all contenders have connected. @throws InfrastructureError naming a contender that has not */
   async assign(assignmentOf: AssignmentOf, signal: AbortSignal): Promise<void> {
     this.#assignmentOf = assignmentOf;
-    for (const member of this.#members) member.tell(assignmentOf(member.name, member.incarnation));
-    const all = Promise.all(this.#members.map((member) => this.#connected(member)));
-    await within(READY_LIMIT, 'contenders connecting', all, signal);
+    await Promise.all(this.#members.map((member) => this.#connect(member, assignmentOf(member.name, member.incarnation), signal)));
   }
 
-  #connected({ name, ready }: ContenderProcess): Promise<void> {
-    return within(READY_LIMIT, `contender ${name} connecting`, ready);
+  async #connect(member: ContenderProcess, assignment: Assignment, signal: AbortSignal): Promise<void> {
+    const what = `contender ${member.name} connecting`;
+    {
+      using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
+      signal.throwIfAborted();
+      member.tell(assignment);
+      await within(LONGEST_TURN, what, member.ready, signal).catch(() => {});
+    }
+    await within(READY_LIMIT, what, member.ready, signal);
   }
 
   /** Lets the contenders begin their first attempts. */

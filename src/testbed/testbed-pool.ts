@@ -3,32 +3,18 @@
  * start. A process stays only if it reports that nothing is left of its run. Programs and modules of the user never outlive their run.
  */
 import type { ChildProcess } from 'node:child_process';
+import { Turns } from './turns.ts';
 
 export class TestbedPool implements AsyncDisposable {
   readonly #idle = new Map<ChildProcess, () => void>();
-  /** Test beds that may still start now. */
-  #freeTurns: number;
-  readonly #waiting: (() => void)[] = [];
+  /** Starting needs the processors, and a run that has started mostly waits. */
+  readonly testbedStarts: Turns;
+  /** More programs at once would be ready no sooner, and would delay every answer in the runs under way. */
+  readonly programStarts: Turns;
 
-  /** `starts`: how many test beds may start at once. Starting needs the processors, and a run that has started mostly waits. */
-  constructor(starts: number) {
-    this.#freeTurns = starts;
-  }
-
-  /** Resolves when a test bed may start. Disposing of the result lets the next one start. */
-  async turn(): Promise<Disposable> {
-    if (this.#freeTurns > 0) this.#freeTurns -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    let isOver = false;
-    return {
-      [Symbol.dispose]: () => {
-        if (isOver) return;
-        isOver = true;
-        const next = this.#waiting.shift();
-        if (next) next();
-        else this.#freeTurns += 1;
-      },
-    };
+  constructor(processors: number) {
+    this.testbedStarts = new Turns(processors);
+    this.programStarts = new Turns(processors + 1);
   }
 
   /** A contender's process that waits for a run, if there is one. */

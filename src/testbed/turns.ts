@@ -1,0 +1,25 @@
+/** Lets a limited number of tasks go on at once, in the order in which they asked. */
+export class Turns {
+  #free: number;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(atOnce: number) {
+    this.#free = atOnce;
+  }
+
+  /** Disposing of the result lets the next task go on. */
+  async take(): Promise<Disposable> {
+    if (this.#free > 0) this.#free -= 1;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    let isOver = false;
+    return {
+      [Symbol.dispose]: () => {
+        if (isOver) return;
+        isOver = true;
+        const next = this.#waiting.shift();
+        if (next) next();
+        else this.#free += 1;
+      },
+    };
+  }
+}
