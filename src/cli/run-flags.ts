@@ -100,8 +100,19 @@ export const retriesOf = ({ retries = 2 }: RunFlags): number => {
   return retries;
 };
 
-/** Default jobs for each processor, and the maximum. Local runs wait for three quarters of their time. A Docker engine starts containers one by one. */
-const USUAL_JOBS = { local: { each: 3, most: 12 }, docker: { each: 1, most: 4 } } as const satisfies Record<Deployment['mode'], unknown>;
+/** How many runs go on at once. */
+export interface Jobs {
+  /** Also on a busy machine. */
+  readonly least: number;
+  /** While the machine has room for them. */
+  readonly most: number;
+}
+
+/** Default jobs for each processor, and their limit. A Docker engine starts containers one by one. */
+const USUAL_JOBS = {
+  local: { least: 2, most: 6, limit: 12 },
+  docker: { least: 1, most: 1, limit: 4 },
+} as const satisfies Record<Deployment['mode'], Jobs & { readonly limit: number }>;
 
 /** Runs that wait for a long lease need no processor, but memory for their programs. */
 const MOST_WAITING_JOBS = 12;
@@ -111,11 +122,13 @@ const MOST_WAITING_JOBS = 12;
  * the others. External servers are shared, so runs there are made one by one.
  * @throws UsageError
  */
-export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => number) => {
+export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
+  const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {
-    const { each, most } = USUAL_JOBS[mode];
-    const usual = Math.min(each * availableParallelism(), most);
-    return jobs ?? (infra === 'external' ? 1 : Math.max(usual, Math.min(waiting + 1, MOST_WAITING_JOBS)));
+    const { least, most, limit } = USUAL_JOBS[mode];
+    const inAll = (each: number): number =>
+      fixed ?? Math.max(Math.min(each * availableParallelism(), limit), Math.min(waiting + 1, MOST_WAITING_JOBS));
+    return { least: inAll(least), most: inAll(most) };
   };
 };

@@ -16,11 +16,12 @@ import { serversToPlan } from '../planning/cluster-wish.ts';
 import { CONFINED } from '../servers/redis/confined.ts';
 import { newProject, openRuntime } from '../testbed/choose-mode.ts';
 import type { Contenders } from '../testbed/contenders.ts';
-import { type Deployment, keyPrefixOf, withUsersServers } from '../testbed/deployment.ts';
-import { assignCustomLock, environmentOfPrograms } from '../testbed/environment.ts';
+import { contenderEnvironment, type Deployment, keyPrefixOf, withUsersServers } from '../testbed/deployment.ts';
+import { assignCustomLock } from '../testbed/environment.ts';
 import { LinkedVariables } from '../testbed/linked-variables.ts';
 import { LiveHistory } from '../testbed/live-history.ts';
 import { Testbed } from '../testbed/testbed.ts';
+import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { ServerInspector } from './server-inspector.ts';
 
 export interface PreflightOptions {
@@ -30,6 +31,8 @@ export interface PreflightOptions {
   readonly environment: Readonly<Record<string, string>>;
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
+  /** Has processes for the copies. */
+  readonly pool?: TestbedPool | undefined;
   /** The number of external servers that the run will use. There a lock may access only its own key, so the preflight allows no other. */
   readonly confinedOn?: number;
   /** The number of independent servers, where the lock uses fewer than there are. */
@@ -107,18 +110,24 @@ export class PreflightBed implements AsyncDisposable {
 
   /** Starts the servers and the first copy, which waits for `contenders.go()`. */
   async prepare(source: Source, on: TopologyKind, workload: Workload): Promise<void> {
-    const { compose, signal, environment, confinedOn, servers: independent = confinedOn } = this.#options;
+    const { compose, deployment, signal, environment, pool, confinedOn, servers: independent = confinedOn } = this.#options;
     const isConfined = confinedOn !== undefined;
     const { lockName } = this;
-    const requirements = { topologies: [serversToPlan(on)], apart: [], ...(independent !== undefined && { servers: { independent } }) };
+    const requirements = {
+      topologies: [serversToPlan(on)],
+      apart: [],
+      outages: false,
+      ...(independent !== undefined && { servers: { independent } }),
+    };
     const testbed = await Testbed.open({
       runtime: this.#runtime,
-      servers: withUsersServers(planCluster(compose, requirements), this.#options.deployment),
+      servers: withUsersServers(planCluster(compose, requirements), deployment),
       contenders: [FIRST_COPY],
       history: this.#history,
       origin: this.#origin,
       signal,
-      environment: environmentOfPrograms(environment),
+      environment: contenderEnvironment(deployment),
+      pool,
       logs: this.#folder,
       clockSteps: false,
       mayEnd: (asking) => this.#restartsPrograms || (asking && this.#wasAcquired),

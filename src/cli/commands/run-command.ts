@@ -96,7 +96,7 @@ export const addRunCommand = (program: Command, scenarios: readonly Scenario[], 
     .option('--earlier <report>', 'with --budget: what was run before (a JSON report, or a folder of runs); may be repeated', repeated)
     .option(
       '--jobs <n>',
-      'how many runs at once, each on its own servers; default: for each processor one in Docker, and three on local processes',
+      'how many runs at once, each on its own servers; default: for each processor one in Docker, and two to six on local processes',
       wholeNumber('--jobs'),
     )
     .option(

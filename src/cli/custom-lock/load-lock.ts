@@ -19,6 +19,7 @@ import { preflightOnUsedServers } from '../../preflight/on-used-servers.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { environmentOfPrograms } from '../../testbed/environment.ts';
+import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import { externalServersOf, type UsersServers } from '../../testbed/users-servers.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
@@ -60,13 +61,14 @@ const checkProgram = (program: string): void => {
 interface LoadContext {
   /** Those that will be run, if they fit. Absent: not known yet. */
   readonly scenarios?: readonly Scenario[];
+  readonly pool?: TestbedPool | undefined;
   readonly say: (line: string) => void;
   readonly doing: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
 export const loadCustomLock = async (source: Source, flags: RunFlags, context: LoadContext): Promise<LockDefinition> => {
-  const { say, doing, signal } = context;
+  const { pool, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
   const named = usersServersIn(flags);
@@ -84,6 +86,7 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
       compose,
       deployment,
       environment,
+      pool,
       say,
       signal,
       // The run will use this many external servers. The preflight starts as many of its own, and allows the lock no key but LOCK_KEY.
@@ -96,7 +99,7 @@ const loadUnseenLock = async (
   source: Source,
   { composeFile, env: environment = {}, publishAddress, ttl, infra }: RunFlags,
   usersServers: UsersServers | undefined,
-  { scenarios, say, doing, signal }: LoadContext,
+  { scenarios, pool, say, doing, signal }: LoadContext,
 ): Promise<LockDefinition> => {
   await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight: when does its lock end without its holder?');
@@ -109,6 +112,7 @@ const loadUnseenLock = async (
     compose,
     deployment,
     environment,
+    pool,
     say,
     signal,
     ttl,

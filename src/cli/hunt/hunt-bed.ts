@@ -17,9 +17,6 @@ import type { Cell, Selection } from '../selection/selection.ts';
 
 const DEFAULT_TIME: Millis = 600_000;
 const LONGEST_TIME: Millis = 7 * 24 * 3_600_000;
-/** A hunt has short leases, and so leaves each run more of the machine than `run` does. */
-const JOBS_EACH_PROCESSOR = 2;
-
 export const withHuntOptions = (command: Command): Command =>
   command
     .option('--for <time>', 'how long at most, such as 10m (the default) or 1h', lengthOfTime('--for'))
@@ -60,7 +57,8 @@ export const onHuntBed = async (
   const [cell] = cells as [Cell];
   using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
   using deadline = withDeadline(Math.max(0, time - millis(clock.now())), interrupt.signal);
-  const jobs = flags.jobs ?? Math.min(jobsIn(deployment.mode), JOBS_EACH_PROCESSOR * availableParallelism());
+  // A hunt has short leases, and so leaves each run more of the machine than `run` does.
+  const jobs = jobsIn(deployment.mode).least;
   const exitCode = await work({ flags, progress, runner, jobs, signal: deadline.signal }, cell);
   const { reason } = interrupt.signal;
   process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;

@@ -3,6 +3,7 @@ import { EXIT, UsageError } from '../../model/errors.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunOutput } from '../output/run-output.ts';
+import type { Jobs } from '../run-flags.ts';
 import type { Cell } from '../selection/selection.ts';
 import { withinBudget } from '../selection/within-budget.ts';
 import type { PreparedRuns } from './prepare-runs.ts';
@@ -14,8 +15,7 @@ interface RunSettings {
   readonly trials: number;
   /** How often a run that proved nothing is made again. */
   readonly retries: number;
-  /** How many are made at once. */
-  readonly jobs: number;
+  readonly jobs: Jobs;
   /** Reports of earlier runs, the latest last: with `--budget` they decide what comes first. */
   readonly earlier: readonly (readonly RunResult[])[];
   /** A scenario that turns out not to be for the lock is listed, and does not stop the others. */
@@ -34,7 +34,7 @@ export const makeRuns = async (
     await makeAll(prepared, settings, output, context);
     return;
   }
-  const chosen = withinBudget(prepared.cells, { ...settings, budget });
+  const chosen = withinBudget(prepared.cells, { ...settings, jobs: settings.jobs.least, budget });
   const cells = prepared.cells.filter((cell) => chosen.has(cell));
   const begun = await makeAll({ ...prepared, cells }, settings, output, context);
   if (context.signal.aborted) return;

@@ -80,8 +80,11 @@ const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undef
   const { flags, progress, say, signal, record, pool } = context;
   const preflight = async (source: Source, chosen: readonly Scenario[]) => {
     using run = progress.ofRun(sourceInWords(source));
+    const context = { scenarios: chosen, say, signal, doing: run.doing };
+    // Contenders on external servers need another environment than spare ones have.
+    if (flags.infra === 'external') return await loadCustomLock(source, flags, context);
     using _ = startSpareContenders(pool, newProject(), spareContendersFor(chosen, flags));
-    return await loadCustomLock(source, flags, { scenarios: chosen, say, signal, doing: run.doing });
+    return await loadCustomLock(source, flags, { ...context, pool });
   };
   const requested =
     flags.replay === undefined
@@ -96,9 +99,9 @@ const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undef
   return { ...selection, cells };
 };
 
-/** Two for each of the first runs. Contenders on external servers need another environment. */
+/** Two for the preflight, and two for each of the first runs. */
 const spareContendersFor = (chosen: readonly Scenario[], flags: RunFlags): number =>
-  flags.infra === 'external' ? 0 : 2 * Math.min(chosen.length, jobsOf(flags)(flags.infra === 'local' ? 'local' : 'docker'));
+  2 + 2 * Math.min(chosen.length, jobsOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
 /** Writes the reports, and then removes what is not to be kept. Resolves to the command's exit code. */
 const conclude = async (baseline: Baseline, output: RunOutput, { flags, say, signal, record }: CommandContext): Promise<number> => {

@@ -7,9 +7,11 @@ import { planRun } from '../../planning/plan-run.ts';
 import type { Progress } from '../../report/terminal/progress.ts';
 import { type ExecuteOptions, execute, keptInWords, writeResult } from '../../run/execute.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
+import type { Jobs } from '../run-flags.ts';
+import { Admission } from '../scheduling/admission.ts';
 import { concurrently, type ScheduledTask } from '../scheduling/concurrently.ts';
 import { SharedMachine } from '../scheduling/shared-machine.ts';
-import { dependsOnTiming } from '../scheduling/timed.ts';
+import { runsAlone } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { type Cell, seedOf } from '../selection/selection.ts';
 import { repeatUntilAnswered } from './run-again.ts';
@@ -19,8 +21,7 @@ export interface CellsOptions extends Pick<ExecuteOptions, 'compose' | 'deployme
   readonly trials: number;
   /** How often a run that proved nothing is repeated. Each trial counts by itself. */
   readonly retries: number;
-  /** How many runs at once. */
-  readonly jobs: number;
+  readonly jobs: Jobs;
   readonly progress: Progress;
   readonly pool: TestbedPool;
   /** Cells that need no more runs. */
@@ -39,6 +40,7 @@ export interface FinishedRun {
 /** @throws the error of a run that could not begin. It also ends all other runs. */
 export async function* runCells(cells: readonly Cell[], options: CellsOptions): AsyncGenerator<FinishedRun> {
   const { trials, retries, jobs, progress, finishedCells, hasTime, pool, ...shared } = options;
+  const admission = new Admission(jobs.least);
   const machine = new SharedMachine();
   const failed = new AbortController();
   const signal = AbortSignal.any([shared.signal, failed.signal]);
@@ -48,8 +50,9 @@ export async function* runCells(cells: readonly Cell[], options: CellsOptions): 
     const plan = trial === 1 ? cell.plan : planRun(scenario, lock, cell.overrides, seed);
     const isNeeded = (): boolean => !signal.aborted && !finishedCells.has(cell);
     const work = async (): Promise<FinishedRun | undefined> => {
+      using _ = await admission.enter();
       using share = await machine.enter('beside others');
-      using turn = await pool.turn();
+      using turn = await pool.testbedStarts.take();
       if (!isNeeded()) return undefined;
       let kept: Runtime | undefined;
       const make = async (number: number): Promise<RunResult> => {
@@ -83,7 +86,7 @@ export async function* runCells(cells: readonly Cell[], options: CellsOptions): 
       return { cell, result, index };
     };
     return {
-      alone: dependsOnTiming(plan.story),
+      alone: runsAlone(plan.story),
       takes: usualTimeOf(scenario.name) + fixedLeaseTime(plan),
       work: () =>
         work().catch((error: unknown) => {
@@ -94,5 +97,5 @@ export async function* runCells(cells: readonly Cell[], options: CellsOptions): 
   };
   const all = Array.from({ length: trials }, (_, index) => index + 1);
   const tasks = cells.flatMap((cell, row) => (cell.trials ?? all).map((trial) => task(cell, trial, row * trials + trial - 1)));
-  for await (const done of concurrently(tasks, jobs)) if (done) yield done;
+  for await (const done of concurrently(tasks, jobs.most)) if (done) yield done;
 }
