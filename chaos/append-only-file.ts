@@ -56,7 +56,14 @@ export default [
     stories: {
       single: story(
         30_000,
-        [{ name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 } }, a, crash(29_000), back, b],
+        [
+          { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 } },
+          a,
+          // Redis postpones a write for one to two seconds.
+          { ...crash(29_000), landsWithin: 1_000 },
+          back,
+          b,
+        ],
         violates('mutual-exclusion:split-brain', 'it had not written the key to its file yet'),
       ),
     },

@@ -128,6 +128,8 @@ export type Step = {
   readonly limit?: Millis;
   /** The step begins after so long even if its trigger has not come. For events that depend on the lock, such as the next holder's `enter`. */
   readonly atLatest?: Millis;
+  /** The fault must land so soon after its event, or the run proves nothing. For a weakness that passes, such as a write that is not on disk yet. */
+  readonly landsWithin?: Millis;
   /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */
   readonly leftOut?: string;
   /** Where the trigger does not come because the lock refuses everybody, the story goes on without a holder. With `atLatest`, waiting counts as a refusal. */

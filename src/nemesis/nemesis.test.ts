@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { pause } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Step } from '../model/scenario.ts';
 import { Play } from './play.fixture.ts';
@@ -166,6 +167,21 @@ describe('a fault', () => {
       (play.stage.history.find((event) => event.type === 'fault' && event.phase === phase)?.at ?? 0) / 1e6;
     expect(at('proved') - at('inject')).toBeGreaterThanOrEqual(100);
     expect(at('heal') - at('inject')).toBe(300);
+  });
+
+  it.each([
+    [90, []],
+    [110, ['its fault landed 110 ms after its moment, and only 100 ms are allowed']],
+  ])('that lands %i ms after its event is compared with `landsWithin`', async (delay, missed) => {
+    play = new Play();
+    const { contenders } = play;
+    const kill = contenders.kill.bind(contenders);
+    contenders.kill = (...words) => pause(delay).then(() => kill(...words));
+    await play.tell(5_000, { name: 'kill', when: entered, landsWithin: 100, inject: { kind: 'kill-contender', contender: 'c1' } });
+    expect(story()).toContain('kill proved');
+    expect(play.stage.history.flatMap((event) => (event.type === 'milestone' && event.what === 'missed' ? event.detail : []))).toEqual(
+      missed,
+    );
   });
 
   it('that is not proved ends the story: the run does not count', async () => {

@@ -193,7 +193,7 @@ export class Nemesis {
     const detained = step.detain?.until === 'done' ? event?.writer : undefined;
     // A holder that left before the fault landed has tested nothing.
     const onLanded = detained === undefined ? () => {} : this.#detention.watchHolder(step.name, detained);
-    const done = await this.#act(step, limit, onLanded);
+    const done = await this.#act(step, limit, onLanded, event);
     if (!armsNextFirst && next) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
     return done;
@@ -208,9 +208,10 @@ export class Nemesis {
   }
 
   /** Calls `onLanded` once the fault has taken effect. From then on the holder may leave. */
-  async #act(step: Step, limit: Millis, onLanded: () => void): Promise<boolean> {
+  async #act(step: Step, limit: Millis, onLanded: () => void, trigger: HistoryEvent | undefined): Promise<boolean> {
     if ('inject' in step) {
       const injectedAt = await this.#inject(step, checkFault(step.inject), limit, onLanded);
+      if (injectedAt !== undefined && trigger) this.#reportIfLate(step, millis(injectedAt - trigger.at));
       if (injectedAt !== undefined && step.for !== undefined) this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
       return injectedAt !== undefined;
     }
@@ -220,6 +221,15 @@ export class Nemesis {
     if ('let' in step) await this.#acquireGates.let(step.let);
     if ('keep' in step) await this.#acquireGates.keep(step.keep);
     return true;
+  }
+
+  #reportIfLate({ name, landsWithin }: Step, delay: Millis): void {
+    if (landsWithin === undefined || delay <= landsWithin) return;
+    this.#options.log.milestone(
+      name,
+      'missed',
+      `its fault landed ${duration(delay)} after its moment, and only ${duration(landsWithin)} are allowed`,
+    );
   }
 
   /** @returns when the fault was injected; undefined if it was not, or could not be proved */

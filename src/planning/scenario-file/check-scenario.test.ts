@@ -127,6 +127,10 @@ describe('a scenario file', () => {
     [withStep({ for: 'tll' }), 'stories.single.steps.0.for: "tll": not known. Did you mean ttl?'],
     [withStep({ heal: [] }), 'stories.single.steps.0: a step does one thing: inject, await, heal, let or keep'],
     [withStep({ inject: undefined }), 'stories.single.steps.0: a step does one thing: inject, await, heal, let or keep'],
+    [
+      withStep({ when: { on: 'previous' }, landsWithin: 500 }),
+      'stories.single.steps.0: landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',
+    ],
     [withStep({ inject: 'kill' }), 'stories.single.steps.0.inject: "kill": expected a map of keys and values'],
     [withStep({ inject: { kind: 'kil' } }), 'stories.single.steps.0.inject.kind: "kil": not known. Did you mean kill?'],
     [

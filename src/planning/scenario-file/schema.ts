@@ -150,6 +150,9 @@ const formOf = ({ fault, lock }: OpenForms) => {
       detain: detain.optional().describe('Keeps the holder in the critical section.'),
       limit: millis.optional().describe('Milliseconds to wait for the moment, and again for the proof. Default: 10000.'),
       atLatest: millis.optional().describe('The step begins after so many milliseconds, even if its event has not come.'),
+      landsWithin: millis
+        .optional()
+        .describe('The fault must land so many milliseconds after its event at most, or the run proves nothing.'),
       leftOut: z.string().optional().describe('The reason to leave the scenario out if the moment does not come.'),
       refusable: z.literal(true).optional().describe('If the lock refuses everybody, the story goes on without a holder.'),
       inject: fault.optional().describe('Breaks something.'),
@@ -168,6 +171,10 @@ const formOf = ({ fault, lock }: OpenForms) => {
     .refine(
       (value) => ACTIONS.filter((action) => value[action] !== undefined).length === 1,
       'a step does one thing: inject, await, heal, let or keep',
+    )
+    .refine(
+      ({ landsWithin, inject, when }) => landsWithin === undefined || (inject !== undefined && when?.on === 'event'),
+      'landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',
     )
     .meta({ id: 'step', oneOf: ACTIONS.map((action) => ({ required: [action] })) });
 

@@ -112,8 +112,12 @@ const detainInWords = ({ until, atMost }: Detain): string => {
   return `; who entered is kept inside until ${end}, at most ${timeInWords(atMost)}`;
 };
 
-export const stepInWords = (step: Step): string =>
-  `${step.name}: ${momentInWords(step.when)}${step.atLatest === undefined ? '' : `, or after ${timeInWords(step.atLatest)}`}: ${actionInWords(step)}${step.detain ? detainInWords(step.detain) : ''}`;
+export const stepInWords = (step: Step): string => {
+  const { name, when, atLatest, landsWithin, detain } = step;
+  const moment = `${momentInWords(when)}${atLatest === undefined ? '' : `, or after ${timeInWords(atLatest)}`}`;
+  const action = `${actionInWords(step)}${landsWithin === undefined ? '' : `, within ${timeInWords(landsWithin)}`}`;
+  return `${name}: ${moment}: ${action}${detain ? detainInWords(detain) : ''}`;
+};
 
 export const randomInWords = ({ faults, times, every, for: length }: RandomFaults): string =>
   `${plural(times, 'time')}, ${rangeInWords(every)} apart, for ${rangeInWords(length)}, one drawn from the seed of: ${faults.map(faultInWords).join(', ')}`;
