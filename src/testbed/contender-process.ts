@@ -160,7 +160,8 @@ export class ContenderProcess {
       }),
     );
     if (this.#count !== undefined && this.#failure === undefined) return;
-    if (this.#programEnd) {
+    // A contender that we have killed stays dead, even if its program had just ended.
+    if (this.#programEnd && !this.#killed) {
       const { message, asking } = this.#programEnd;
       this.#options.onDeath(code, signal);
       if (!this.#options.onProgramEnd(asking)) this.#failure = message;

@@ -208,7 +208,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     // After the kill, nobody could say any more whether its program was in the critical section.
     const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
     if (this.#options.isCustomLock) await within(LOOK_LIMIT, `${name} looking after its program`, holdRecorded()).catch(() => {});
-    await this.#kill(member, reason);
+    // Its program may have ended meanwhile, and been started again.
+    await this.#kill(this.#living(name) ?? member, reason);
   }
 
   async restart(name: string): Promise<void> {
