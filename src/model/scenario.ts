@@ -128,7 +128,7 @@ export type Step = {
   readonly limit?: Millis;
   /** The step begins after so long even if its trigger has not come. For events that depend on the lock, such as the next holder's `enter`. */
   readonly atLatest?: Millis;
-  /** The fault must land so soon after its event, or the run proves nothing. For a weakness that passes, such as a write that is not on disk yet. */
+  /** The fault must land so soon after its event, or after the request that led to an `enter`. Otherwise the run proves nothing. For a weakness that passes, such as a write that is not on disk yet. */
   readonly landsWithin?: Millis;
   /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */
   readonly leftOut?: string;

@@ -170,8 +170,8 @@ describe('a fault', () => {
   });
 
   it.each([
-    [90, []],
-    [110, ['its fault landed 110 ms after its moment, and only 100 ms are allowed']],
+    [50, []],
+    [110, [expect.stringMatching(/^its fault landed 11\d ms after c\d had asked for the lock, and the limit is 100 ms$/)]],
   ])('that lands %i ms after its event is compared with `landsWithin`', async (delay, missed) => {
     play = new Play();
     const { contenders } = play;

@@ -19,6 +19,7 @@ import type { Cluster } from '../servers/cluster.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
+import { LateFaults } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { Promotions } from './promotions.ts';
 import { waitFor } from './triggers.ts';
@@ -65,6 +66,7 @@ export class Nemesis {
   /** Nodes that granted each contender's latest acquire. */
   readonly #votes = new Map<string, readonly string[]>();
   readonly #earlyExits: HistoryEvent[] = [];
+  readonly #lateFaults = new LateFaults();
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
@@ -119,6 +121,7 @@ export class Nemesis {
   #see(event: HistoryEvent): void {
     this.#acquireGates.see(event);
     this.#detention.see(event);
+    this.#lateFaults.see(event);
     const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
     if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) this.#earlyExits.push(event);
     // A program may end when its lock refuses it.
@@ -211,7 +214,8 @@ export class Nemesis {
   async #act(step: Step, limit: Millis, onLanded: () => void, trigger: HistoryEvent | undefined): Promise<boolean> {
     if ('inject' in step) {
       const injectedAt = await this.#inject(step, checkFault(step.inject), limit, onLanded);
-      if (injectedAt !== undefined && trigger) this.#reportIfLate(step, millis(injectedAt - trigger.at));
+      const lateness = injectedAt !== undefined && trigger && this.#lateFaults.whyLate(step, trigger, injectedAt);
+      if (lateness) this.#options.log.milestone(step.name, 'missed', lateness);
       if (injectedAt !== undefined && step.for !== undefined) this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
       return injectedAt !== undefined;
     }
@@ -221,15 +225,6 @@ export class Nemesis {
     if ('let' in step) await this.#acquireGates.let(step.let);
     if ('keep' in step) await this.#acquireGates.keep(step.keep);
     return true;
-  }
-
-  #reportIfLate({ name, landsWithin }: Step, delay: Millis): void {
-    if (landsWithin === undefined || delay <= landsWithin) return;
-    this.#options.log.milestone(
-      name,
-      'missed',
-      `its fault landed ${duration(delay)} after its moment, and only ${duration(landsWithin)} are allowed`,
-    );
   }
 
   /** @returns when the fault was injected; undefined if it was not, or could not be proved */

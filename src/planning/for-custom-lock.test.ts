@@ -37,6 +37,18 @@ it('lets held answers arrive after the lease, for locks that ask something befor
   expect(steps[0]).toMatchObject({ inject: { atMost: 33_000 } });
 });
 
+it('sets no time for a fault to land if the lock waits until its key is safe', () => {
+  const crash = {
+    name: 'crash',
+    when: { on: 'event', type: 'enter' },
+    landsWithin: 1_000,
+    inject: { kind: 'kill', nodes: 'all' },
+  } as const;
+  const timeFor = (seen: Partial<LockTraits>) =>
+    forCustomLock({ ...story('queue'), steps: [crash] }, lock(seen), undefined, 'mine').steps[0]?.landsWithin;
+  expect([timeFor({}), timeFor({ waitsForReplicas: true })]).toEqual([1_000, undefined]);
+});
+
 describe('a lock that has no lease', () => {
   const cutOff: Story = {
     ...story('queue'),

@@ -152,7 +152,9 @@ const formOf = ({ fault, lock }: OpenForms) => {
       atLatest: millis.optional().describe('The step begins after so many milliseconds, even if its event has not come.'),
       landsWithin: millis
         .optional()
-        .describe('The fault must land so many milliseconds after its event at most, or the run proves nothing.'),
+        .describe(
+          'The fault must land so many milliseconds after its event, or after the request that led to an enter. Otherwise the run proves nothing.',
+        ),
       leftOut: z.string().optional().describe('The reason to leave the scenario out if the moment does not come.'),
       refusable: z.literal(true).optional().describe('If the lock refuses everybody, the story goes on without a holder.'),
       inject: fault.optional().describe('Breaks something.'),
