@@ -10,12 +10,24 @@ const VITEST = join(ROOT, 'node_modules', 'vitest', 'vitest.mjs');
 const [config = '', failover = '', baseline = '', orders = ''] = patientExamples('ts');
 const forNode = patientExamples('js').find((example) => example.includes('node:test')) ?? '';
 
+/** Each test fails once, and is green only if the page's `retry` repeats it. */
+const failsOnce = `import { InconclusiveError, LockFailedError } from 'redlock-chaos';
+import { test } from 'vitest';
+${/^const retry = .*/m.exec(baseline)?.[0]}
+for (const Failure of [InconclusiveError, LockFailedError]) {
+  let tries = 0;
+  test(Failure.name, { retry }, () => {
+    if (++tries === 1) throw new Failure('baseline on lock.mjs', []);
+  });
+}`;
+
 const project = makeTestProject(
   {
     'vitest.config.ts': config,
     'failover.test.ts': failover,
     'baseline.test.ts': baseline,
     'orders.test.ts': orders,
+    'retry.test.ts': failsOnce,
     'node.test.mjs': forNode,
   },
   ['ioredis', 'vitest'],
@@ -29,6 +41,12 @@ it('vitest: a lock that fails is red, with the reason and the command that repea
   expect(printed).toContain('Tests  1 failed | 1 passed');
 });
 
+it('vitest: a test that proved nothing is repeated, and a lock that failed is not', async () => {
+  const printed = await project.run([VITEST, 'run', 'retry'], { uniqueShipments: false });
+  expect(printed).toContain('FAIL  retry.test.ts > LockFailedError');
+  expect(printed).toContain('Tests  1 failed | 1 passed');
+});
+
 it('vitest: a shop that ships twice after a failover is red, and one with unique shipments green', async () => {
   expect(await project.run([VITEST, 'run', 'orders'], { uniqueShipments: false })).toContain('to have a length of 1 but got 2');
   expect(await project.run([VITEST, 'run', 'orders'], { uniqueShipments: true })).toContain('Tests  1 passed');
@@ -37,5 +55,5 @@ it('vitest: a shop that ships twice after a failover is red, and one with unique
 it('node:test: the same', async () => {
   const printed = await project.run(['--test', '--test-reporter', 'tap', 'node.test.mjs'], { uniqueShipments: true });
   expect(printed).toMatch(/not ok 1 - our lock survives a failover[\s\S]*LockFailedError/);
-  expect(printed).toContain('ok 2 - orders are not shipped twice');
+  expect(printed).toMatch(/^ok 2 - orders are not shipped twice/m);
 });
