@@ -76,6 +76,11 @@ it.each([
   expect(read).toThrow(expect.objectContaining({ exitCode: 64, sentence }));
 });
 
+it('leaves out a scenario of its own that the command line skips', () => {
+  writeFileSync('redlock-chaos.yaml', 'scenario: [baseline, latency]');
+  expect(withConfiguration({ flags: { skip: ['latency'] }, command: [] }, read()).flags.scenario).toEqual(['baseline']);
+});
+
 it('gives way to the command line', () => {
   writeFileSync('redlock-chaos.yaml', YAML);
   const { flags, command } = withConfiguration({ flags: { scenario: ['latency'], ttl: 1_000, lock: ['redlock'] }, command: [] }, read());

@@ -23,6 +23,7 @@ export const withConfiguration = (
   const remaining: { -readonly [K in keyof RunFlags]?: RunFlags[K] } = { ...flags };
   const names = typed.flags.scenario?.filter((name) => name !== ALL) ?? [];
   if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !names.includes(name));
+  if (remaining.scenario) remaining.scenario = remaining.scenario.filter((name) => !typed.flags.skip?.includes(name));
   // Another lock: what belongs to the configured one does not concern it.
   if (typed.flags.lock) delete remaining.on;
   const isBuiltIn = typed.flags.lock && !typed.flags.lock.some(isModule);
