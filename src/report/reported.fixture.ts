@@ -36,3 +36,13 @@ export const hostile = (): Reported => {
   });
   return reported({ runs: [run], skipped: [{ scenario: HOSTILE, lock: HOSTILE, reason: HOSTILE }], failure: HOSTILE });
 };
+
+/** One run that held at its second try. */
+export const repeated = (): Reported => {
+  const all = reported();
+  const tries = [
+    { seed: '7f3a', verdict: 'inconclusive', folder: `${all.display.cwd}/runs/first` },
+    { seed: '7f3a-2', verdict: 'holds', folder: `${all.display.cwd}/runs/second` },
+  ] as const;
+  return { ...all, runs: [result({ tries })] };
+};

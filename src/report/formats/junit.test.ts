@@ -1,6 +1,6 @@
 import { SaxesParser } from 'saxes';
 import { expect, it } from 'vitest';
-import { HOSTILE, hostile, reported } from '../reported.fixture.ts';
+import { HOSTILE, hostile, repeated, reported } from '../reported.fixture.ts';
 import { renderJunit } from './junit.ts';
 
 interface ParsedTest {
@@ -90,4 +90,8 @@ it('is XML whatever things are called, and shows what they are called', () => {
   const { tests } = read(renderJunit(hostile()));
   expect(tests.map(({ outcome }) => outcome)).toEqual(['failure', 'skipped', 'error']);
   for (const part of HOSTILE.split(/[\p{C}]+/u).filter((text) => !text.startsWith('::'))) expect(tests[0]?.name).toContain(part);
+});
+
+it('names every try of a run that was repeated', () => {
+  expect(renderJunit(repeated())).toContain('Try 1: INCONCLUSIVE, runs/first\nTry 2: SAFE, runs/second');
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { checkHistory } from '../../verdict/check-history.ts';
 import { RECORDED } from '../recorded.fixture.ts';
 import type { Reported } from '../report.ts';
-import { hostile, reported } from '../reported.fixture.ts';
+import { hostile, repeated, reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
 import { renderHtml } from './html.ts';
 import type { Picture } from './picture.ts';
@@ -21,6 +21,10 @@ const historyOf = () => createReadStream(join(RECORDED, 'history.jsonl'));
 const textOf = (html: string): string => html.replace(/<(script|style)[\s\S]*?<\/\1>/g, '').replace(/<[^>]+>/g, ' ');
 
 describe('the page', () => {
+  it('names every try of a run that was repeated', async () => {
+    expect(textOf(await page(repeated()))).toMatch(/Try 1: INCONCLUSIVE, runs\/first\s+Try 2: SAFE, runs\/second/);
+  });
+
   it('has the runs as a table first, the worst on top, and the story of each', async () => {
     const html = await page(reported());
     const text = textOf(html).replace(/\s+/g, ' ');

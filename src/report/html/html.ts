@@ -9,7 +9,7 @@ import type { CheckName } from '../../model/expectation.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { adviceFor, commonFailuresInWords, failsForEveryLockOfItsKind } from '../outcome/own-mistakes.ts';
-import { addedToReplay, titleOf } from '../outcome/run-in-words.ts';
+import { addedToReplay, titleOf, triesOf } from '../outcome/run-in-words.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { totalsOf } from '../outcome/totals.ts';
 import { durationOf } from '../outcome/trials.ts';
@@ -128,7 +128,7 @@ const runOf = async (run: RunResult, index: number, { historyOf, display, runs }
       : '<p>There is no timeline: the history was removed, is too long, or no contender started.</p>';
   return `<details id="run-${index}" class="run ${status}"${open}>
 <summary><h2>${html(nameOf(run, display.cwd))}</h2> <strong class="${classOf(run)}">${html(inWords(run))}</strong></summary>
-${paragraphs([...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]), ...run.outcome, ...(change === undefined ? [] : [change]), ...run.doubts])}
+${paragraphs([...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]), ...run.outcome, ...(change === undefined ? [] : [change]), ...run.doubts, ...triesOf(run, display.cwd)])}
 ${picture}
 <table class="checks"><tbody>
 ${run.checks.map((check) => checkOf(check, timeline?.zero)).join('\n')}

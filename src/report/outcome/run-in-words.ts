@@ -2,7 +2,7 @@
 import { relative } from 'node:path';
 import type { RunResult } from '../../model/verdict.ts';
 import { decisiveOverlap } from '../../verdict/why.ts';
-import { verdictWord } from './verdict-in-words.ts';
+import { VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
 export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
   scenario === '' ? 'logs' : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
@@ -31,6 +31,10 @@ const DOUBTS_SHOWN = 10;
 export const addedToReplay = ({ topology, infra }: Pick<RunResult, 'topology' | 'infra'>): string =>
   topology === 'other' ? ` ${infra === 'docker' ? '--servers' : '--server'} … --env …` : '';
 
+/** One line for each try of a run that was repeated. `cwd`: paths are relative to it. */
+export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string[] =>
+  tries.map(({ verdict, folder }, index) => `Try ${index + 1}: ${VERDICT_WORDS[verdict]}, ${relative(cwd, folder) || '.'}`);
+
 /** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. `replay`: the command that repeats a run. */
 export const storyOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run --replay'): readonly string[] => {
   const { expected, accepted, outcome, doubts, failure, seed, infra } = run;
@@ -40,6 +44,7 @@ export const storyOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run
     `Verdict: ${verdictWord(run)}. Expected: ${expected}.`,
     ...(accepted === undefined ? [] : [`Accepted: ${accepted}`]),
     ...new Set([reason, ...(failure === undefined ? [] : [failure]), ...outcome, ...doubts.slice(0, DOUBTS_SHOWN)]),
+    ...triesOf(run, cwd),
     ...(run.scenario === ''
       ? quotesOf(run)
       : [`Seed ${seed}, ${infra}. History: ${folder}/history.jsonl`, `Again: ${replay} ${folder}${addedToReplay(run)}`]),
