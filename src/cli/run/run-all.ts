@@ -80,11 +80,11 @@ const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undef
   const { flags, progress, say, signal, record, pool } = context;
   const preflight = async (source: Source, chosen: readonly Scenario[]) => {
     using run = progress.ofRun(sourceInWords(source));
-    const context = { scenarios: chosen, say, signal, doing: run.doing };
+    const loading = { scenarios: chosen, say, signal, doing: run.doing };
     // Contenders on external servers need another environment than spare ones have.
-    if (flags.infra === 'external') return await loadCustomLock(source, flags, context);
+    if (flags.infra === 'external') return await loadCustomLock(source, flags, loading);
     using _ = startSpareContenders(pool, newProject(), spareContendersFor(chosen, flags));
-    return await loadCustomLock(source, flags, { ...context, pool });
+    return await loadCustomLock(source, flags, { ...loading, pool });
   };
   const requested =
     flags.replay === undefined
