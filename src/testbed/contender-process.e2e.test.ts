@@ -103,6 +103,7 @@ describe('a process that may stay', () => {
       onProgramEnd: () => false,
       onDeath: () => {},
     });
+    expect(existsSync(join(folder, `${name}.log`))).toBe(true);
     contender.tell({
       type: 'assignment',
       name,

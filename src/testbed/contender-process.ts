@@ -1,6 +1,6 @@
 /** The process of one contender: its messages, and its end. */
 import { type ChildProcess, fork } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import type { FromContender, ToContender } from '../contender/protocol.ts';
@@ -204,7 +204,9 @@ export class ContenderProcess {
 
 const takeFromPool = ({ pool, controls, log }: ContenderProcessOptions): ChildProcess | undefined => {
   const child = controls === undefined ? pool?.take() : undefined;
-  child?.send({ type: 'log', file: log } satisfies ToContender, () => {});
+  if (!child) return undefined;
+  appendFileSync(log, ''); // it may be read before the process has opened it
+  child.send({ type: 'log', file: log } satisfies ToContender, () => {});
   return child;
 };
 
