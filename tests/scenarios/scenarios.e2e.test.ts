@@ -6,9 +6,12 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { leftBehind } from '../../src/cli/command.fixture.ts';
-import { expectScenario } from '../../src/cli/expect-scenario.fixture.ts';
+import { expectScenario, expectScenarioWithSeed } from '../../src/cli/expect-scenario.fixture.ts';
+import { runsAlone } from '../../src/cli/scheduling/timed.ts';
 import { LOCKS } from '../../src/locks/catalogue.ts';
+import { newSeed } from '../../src/model/random.ts';
 import type { Scenario } from '../../src/model/scenario.ts';
+import { withDrawnFaults } from '../../src/planning/drawn-faults.ts';
 import { MODES } from '../../src/servers/cluster.fixture.ts';
 import { hasServersFor } from '../../src/servers/own-servers.fixture.ts';
 import { isTimed } from './timed-scenarios.fixture.ts';
@@ -31,13 +34,22 @@ const isNew = ({ stories }: Scenario, lock: string): boolean => {
   return isFirst;
 };
 
+/** A seed that draws no fault which needs the machine to itself: other tests run beside these. */
+const seedFor = (name: string): string => {
+  const seed = newSeed();
+  const stories = SCENARIOS.flatMap((scenario) => (scenario.name === name ? Object.values(scenario.stories) : []));
+  return stories.some((story) => story.random && runsAlone(withDrawnFaults(story, seed))) ? seedFor(name) : seed;
+};
+
 describe('every scenario comes out as it states', () => {
   const others = withLocks.filter((scenario) => !isTimed(scenario));
   const locks = others.map((scenario): [string, string[]] => {
     const broken = (scenario.broken ?? []).map(({ lock }) => lock).filter((lock) => isNew(scenario, lock));
     return [scenario.name, [...scenario.locks, ...broken]];
   });
-  it.concurrent.each(locks)('%s, on local processes', (name, its) => expectScenario(name, 'local', ...its.filter(hasServersFor)));
+  it.concurrent.each(locks)('%s, on local processes', (name, its) =>
+    expectScenarioWithSeed(seedFor(name), name, 'local', its.filter(hasServersFor)),
+  );
   const lacking = locks.flatMap(([name, its]) => its.filter((lock) => !hasServersFor(lock)).map((lock) => [name, lock] as const));
   it.skip.each(lacking)('%s on %s: this machine has no such servers', () => {});
 });
