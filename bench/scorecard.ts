@@ -1,7 +1,7 @@
 /**
  * How long it takes from the command to the scorecard of one's own lock, with an earlier version and with this one, in turn. Both run the
  * scenarios that the earlier one chooses. `npx tsx bench/scorecard.ts FOLDER [rounds] [python|go] [servers...]`: the folder has the earlier version,
- * built. The locks are those that `./bin/check` prepares.
+ * built. Run `./bin/check` first: it prepares the Python and Go workers.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

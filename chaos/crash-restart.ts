@@ -238,7 +238,7 @@ export default [
             // The proof takes half of the delay. The rest must outlast the two seconds for which Redis postpones a write.
             { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 5_000 } },
             a,
-            // Redis counts whole seconds, so it may write the key after one.
+            // Redis postpones a write for one to two seconds.
             { ...crash, landsWithin: 1_000 },
             back,
             b,

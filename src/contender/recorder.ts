@@ -52,10 +52,6 @@ export class Recorder implements Disposable {
     return this.#clock.now() - this.#lastTick > GAP;
   }
 
-  get count(): number {
-    return this.#writer.count;
-  }
-
   #tick(): void {
     const now = this.#clock.now();
     const used = cpu();

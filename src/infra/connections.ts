@@ -39,7 +39,7 @@ const linesOf = (table: string, line: RegExp): readonly RegExpMatchArray[] =>
 /** A line of /proc/net/tcp: local address, remote address and state. */
 const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)/gm;
 
-/** The line of an established connection: remote address and inode. */
+/** The line of an established connection (state 01): remote address and inode. */
 const CONNECTION = /^ *\d+: \S+ (\S+) 01(?: +\S+){5} +(\d+)/gm;
 
 /** Remote addresses by inode, for each table. */

@@ -17,6 +17,7 @@ import type { Cell, Selection } from '../selection/selection.ts';
 
 const DEFAULT_TIME: Millis = 600_000;
 const LONGEST_TIME: Millis = 7 * 24 * 3_600_000;
+
 export const withHuntOptions = (command: Command): Command =>
   command
     .option('--for <time>', 'how long at most, such as 10m (the default) or 1h', lengthOfTime('--for'))
@@ -57,7 +58,7 @@ export const onHuntBed = async (
   const [cell] = cells as [Cell];
   using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
   using deadline = withDeadline(Math.max(0, time - millis(clock.now())), interrupt.signal);
-  // A hunt has short leases, and so leaves each run more of the machine than `run` does.
+  // A hunt has short leases, so it starts no further runs while the machine has room.
   const jobs = jobsIn(deployment.mode).least;
   const exitCode = await work({ flags, progress, runner, jobs, signal: deadline.signal }, cell);
   const { reason } = interrupt.signal;
