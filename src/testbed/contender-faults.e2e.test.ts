@@ -61,6 +61,8 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
       );
       contenders.go();
       const next: FaultContext['next'] = (wanted, limit) => watch.next(wanted, limit, signal);
+      // It measures its pauses only once it has read `go`.
+      await next((event) => event.type === 'exit', 30_000);
       await use(
         { cluster, contenders, clock, random: () => 0, signal, holder: 'c1', votesOf: () => [], activeEffects: new ActiveEffects(), next },
         contenders,
