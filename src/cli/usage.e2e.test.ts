@@ -70,7 +70,7 @@ describe('bad input', () => {
     const file = `name: mine\nsentence: One.\nstory: Two.\nlocks: [redlock]\nstories: { independent: ${story} }\n`;
     using command = new RunningCommand(['run', '--infra', 'local', './mine.yaml'], {}, { 'mine.yaml': file });
     const { code, stderr } = await command.finished;
-    expect(stderr).toMatch(/^redlock-chaos: a step names the node redis-9, .* It has: redis-1, redis-2, .*\n$/);
+    expect(stderr).toMatch(/^redlock-chaos: \.\/mine\.yaml:5:\d+: nodes: no server is called "redis-9" .* are redis-1, redis-2, .*\n$/);
     expect(code).toBe(64);
     expect(() => command.runs).toThrow();
   });

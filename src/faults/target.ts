@@ -104,21 +104,28 @@ const nodeNamed = <N extends Pick<Node, 'name' | 'role'>>(name: string, nodes: I
 const votesOf = (word: string): string | undefined => /^votes of (c\d+)$/.exec(word)?.[1];
 
 /** The names in a selector, without the words. */
-export const namesIn = (wanted: NodeSelector): string[] => [wanted].flat().filter((one) => !WORDS[one] && !votesOf(one));
+export const namesIn = (wanted: NodeSelector): string[] => [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));
 
 const isThere = (needed: NonNullable<TargetWord['needs']>, nodes: readonly Pick<Node, 'role'>[]): boolean => {
   if (needed === 'a minority') return sparable(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;
   return nodes.some(({ role }) => (needed === 'a primary' ? roleDefinition(role).canLead : role === needed));
 };
 
+/** False for a word that none of these nodes can match, such as `primary` on one Redis. */
+export const isAvailable = (word: string, nodes: readonly Pick<Node, 'role'>[]): boolean => {
+  const needs = WORDS[word]?.needs;
+  return needs === undefined || isThere(needs, nodes);
+};
+
+export const nodeWordsFor = (nodes: readonly Pick<Node, 'role'>[]): string[] =>
+  Object.keys(WORDS).filter((word) => isAvailable(word, nodes));
+
 /** @throws UsageError for a name or a word that none of these nodes can match */
 export const checkNodeSelector = (wanted: NodeSelector, nodes: readonly Pick<Node, 'name' | 'role'>[]): void => {
   for (const name of namesIn(wanted)) nodeNamed(name, nodes);
   const keeping = nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role));
   for (const word of [wanted].flat()) {
-    const needs = WORDS[word]?.needs;
-    const there = needs === undefined || isThere(needs, nodes);
-    if (there) continue;
+    if (isAvailable(word, nodes)) continue;
     throw new UsageError(`a step names "${word}", which this topology does not have`, {
       hint: `It has: ${keeping.map(({ name }) => name).join(', ')}.`,
     });

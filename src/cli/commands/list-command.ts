@@ -9,6 +9,7 @@ import { renderScenario } from '../../report/scenarios/scenario-text.ts';
 import { renderScenariosPage } from '../../report/scenarios/scenarios-page.ts';
 import { wrapUnderColumns } from '../../report/text/wrap.ts';
 import { anyText, offering } from '../options.ts';
+import { knownNames } from '../selection/names-in-files.ts';
 
 type ListEntry = readonly [name: string, sentence: string];
 
@@ -45,7 +46,9 @@ const lockInWords = ({ name, sentence, broken, options }: LockDefinition): strin
 const describe = async (name: string, scenarios: readonly Scenario[]): Promise<string> => {
   const lock = LOCKS.find((one) => one.name === name);
   if (lock) return lockInWords(lock);
-  const selectedScenarios = isScenarioFile(name) ? await loadScenarios(name) : [findByName('scenario', name, scenarios)];
+  const selectedScenarios = isScenarioFile(name)
+    ? (await loadScenarios(name, knownNames({}))).scenarios
+    : [findByName('scenario', name, scenarios)];
   return selectedScenarios.map(renderScenario).join('\n');
 };
 

@@ -10,6 +10,7 @@ import { checkMode } from '../../servers/check-mode.ts';
 import { type Deployment, modeFor } from '../../testbed/deployment.ts';
 import { withImages } from '../external-servers/compose-servers.ts';
 import { agreeOnServers } from '../external-servers/external-servers.ts';
+import { checkInFile } from '../selection/names-in-files.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import type { CommandContext } from './run-context.ts';
 
@@ -22,11 +23,12 @@ export interface PreparedRuns {
 export const prepareRuns = async (selection: Selection, context: CommandContext): Promise<PreparedRuns> => {
   sayLeases(selection.cells, context);
   const compose = readComposeFile(selection.composeFile ?? composePath());
+  // With `all`, the error becomes the one-line reason for skipping the run.
+  const checkNames = ({ plan }: Cell): void =>
+    checkInFile(selection.all ? undefined : selection.wrongNames?.get(plan.scenario), () => checkNodes(plan, compose));
   // External servers are not in the compose file, so that names in scenarios cannot be checked against it.
   const cellsWithNodes =
-    selection.usersServers?.kind === 'external'
-      ? selection.cells
-      : await supportedCells(selection, selection.cells, ({ plan }) => checkNodes(plan, compose), context);
+    selection.usersServers?.kind === 'external' ? selection.cells : await supportedCells(selection, selection.cells, checkNames, context);
   const deployment = await deploymentOf(selection, context);
   void removeLeftovers(deployment.mode, context.say);
   const cells = await supportedCells(selection, cellsWithNodes, (cell) => checkMachine(cell, deployment.mode, compose, context), context);

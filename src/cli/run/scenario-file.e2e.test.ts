@@ -106,7 +106,11 @@ describe('a scenario file', () => {
       /node: unknown key\. Did you mean nodes\?/,
     ],
     ['mine.yaml', YAML.replace('type: enter', 'type: entered'), /mine\.yaml:12:28: type: "entered": not known\. Did you mean enter\?/],
-    ['mine.yaml', YAML.replace('locks: [redlock]', 'locks: [redlok]'), /no lock is called "redlok".*Did you mean redlock/],
+    [
+      'mine.yaml',
+      YAML.replace('locks: [redlock]', 'locks: [redlok]'),
+      /mine\.yaml:\d+:9: locks: no lock is called "redlok"\. Did you mean redlock/,
+    ],
     ['mine.ts', 'export const scenario = 1;', /mine\.ts: holds no scenario/],
     ['mine.ts', 'syntax error here', /mine\.ts: /],
     ['mine.txt', 'x', /no scenario is called "mine\.txt"/],

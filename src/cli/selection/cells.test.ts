@@ -54,3 +54,12 @@ it('checks the names of locks in a file only if the command names none', async (
   of('single', 'singl');
   await expect(run()).rejects.toMatchObject({ sentence: expect.stringMatching(/"singl"\. Did you mean single\?/) });
 });
+
+it('refuses wrong names in a file only if the command uses one, and then lists them all', async () => {
+  const unused = 'sentinel: { steps: [{ inject: { kind: kill, nodes: db } }], expect: holds }';
+  writeFileSync('mine.yaml', `name: mine\nlocks: [singel]\nstories:\n  single: { expect: holds }\n  ${unused}\n`);
+  expect(await select('./mine.yaml', 'single')).toEqual({ cells: ['mine on single'], skipped: [] });
+  await expect(cellsOf({ ...DEFAULTS, scenario: ['./mine.yaml'] }, SCENARIOS)).rejects.toMatchObject({
+    choices: [expect.stringMatching(/^\.\/mine\.yaml:2:9: locks: /), expect.stringMatching(/^\.\/mine\.yaml:5:47: nodes: /)],
+  });
+});

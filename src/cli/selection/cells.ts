@@ -13,6 +13,7 @@ import { acceptingLosses } from '../../verdict/baseline.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { type RunFlags, trialsOf } from '../run-flags.ts';
 import { chooseScenarios } from './choose-scenarios.ts';
+import { checkInFile } from './names-in-files.ts';
 import { type Cell, overridesOf, type Selection, seedOf, withExpectation } from './selection.ts';
 
 /** The only scenario that `--work` changes when all of them run. */
@@ -27,7 +28,7 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   if (!flags.scenario && !preflight)
     throw new UsageError('nothing to run', { hint: 'Name a scenario (--scenario failover, or all) or a run (--replay FOLDER).' });
   const { infra, composeFile } = flags;
-  const { scenarios: chosen, all } = await chooseScenarios(flags, scenarios);
+  const { scenarios: chosen, all, wrongNames } = await chooseScenarios({ ...flags, hasCustomLock: preflight !== undefined }, scenarios);
   const usersServers = usersServersIn(flags);
   for (const name of Object.keys(flags.accept ?? {})) findByName('scenario', name, [...scenarios, ...chosen]);
   const customLock = await preflight?.(chosen);
@@ -40,7 +41,8 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   const [lockless] = all || customLock || flags.lock ? [] : concerned.filter((scenario) => locksOf(scenario).length === 0);
   if (lockless) throw new UsageError(`${lockless.name} has no built-in lock`, { hint: OWN_SERVERS_HINT });
   // A name that does not exist is a mistake, and no lock that does not fit.
-  if (!customLock) for (const name of flags.lock ?? concerned.flatMap(lockNamesIn)) findByName('lock', name, LOCKS);
+  if (!customLock && flags.lock) checkLocks(flags.lock);
+  else if (!customLock) for (const scenario of concerned) checkInFile(wrongNames.get(scenario), () => checkLocks(lockNamesIn(scenario)));
   const isMatrix = all || chosen.length > 1 || (flags.lock ?? []).length > 1;
   // Without `--lock`, those of a scenario's locks that do not fit the user's own servers are skipped.
   const skipsUnfit = isMatrix || (usersServers?.kind === 'external' && !flags.lock);
@@ -61,7 +63,7 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
   if (refusal && !all && (cells.length === 0 || !skipsUnfit)) throw refusal;
   if (cells.length === 0)
     throw new UsageError('nothing to run: every scenario was skipped', { hint: skipped[0]?.reason ?? 'Name a scenario.' });
-  return { cells, skipped, infra, usersServers, all, omitsUnfit: isMatrix, composeFile };
+  return { cells, skipped, infra, usersServers, all, omitsUnfit: isMatrix, composeFile, wrongNames };
 };
 
 export const seedIn = ({ seed = newSeed() }: RunFlags): string => {
@@ -97,6 +99,10 @@ const onEachLock = (scenario: Scenario, { flags, customLock, overrides, seed }: 
       refused.push({ lock: typeof lock === 'string' ? lock : lock.name, error });
     }
   return { fitting, refused };
+};
+
+const checkLocks = (names: readonly string[]): void => {
+  for (const name of names) findByName('lock', name, LOCKS);
 };
 
 const locksOf = ({ locks, broken = [] }: Scenario): string[] => [...new Set([...locks, ...broken.map(({ lock }) => lock)])];

@@ -4,20 +4,24 @@ import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../planning/find-by-name.ts';
 import { isScenarioFile, loadScenarios } from '../../planning/scenario-file/load-scenario.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
+import { knownNames, type NamingFlags } from './names-in-files.ts';
 
 interface ChosenScenarios {
   readonly scenarios: readonly Scenario[];
   /** The whole catalogue was asked for. */
   readonly all: boolean;
+  /** For scenarios from files with wrong names of locks or servers. */
+  readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
 }
 
 /** `catalogue`: our own scenarios. @throws UsageError for an unknown name, and for a scenario that is both named and skipped */
 export const chooseScenarios = async (
-  { scenario: requestedNames = [ALL], skip = [] }: Pick<RunFlags, 'scenario' | 'skip'>,
+  flags: Pick<RunFlags, 'scenario' | 'skip'> & NamingFlags,
   catalogue: readonly Scenario[],
 ): Promise<ChosenScenarios> => {
+  const { scenario: requestedNames = [ALL], skip = [] } = flags;
   const all = requestedNames.includes(ALL);
-  const requested = await findScenarios(requestedNames, catalogue);
+  const { scenarios: requested, wrongNames } = await findScenarios(requestedNames, catalogue, flags);
   for (const name of skip) {
     findByName('scenario', name, [...catalogue, ...requested]);
     if (requestedNames.includes(name))
@@ -25,16 +29,24 @@ export const chooseScenarios = async (
   }
   const scenarios = requested.filter(({ name }) => !skip.includes(name));
   if (scenarios.length === 0) throw new UsageError('--skip leaves no scenario to run');
-  return { scenarios, all };
+  return { scenarios, all, wrongNames };
 };
 
 /** Names of the catalogue, `all` of it, and files of the user's own. */
-const findScenarios = async (names: readonly string[], catalogue: readonly Scenario[]): Promise<readonly Scenario[]> => {
+const findScenarios = async (
+  names: readonly string[],
+  catalogue: readonly Scenario[],
+  flags: NamingFlags,
+): Promise<Omit<ChosenScenarios, 'all'>> => {
+  const wrongNames = new Map<Scenario, UsageError>();
   const find = async (name: string): Promise<readonly Scenario[]> => {
     if (name === ALL) return catalogue;
-    return isScenarioFile(name) ? loadScenarios(name) : [findByName('scenario', name, catalogue)];
+    if (!isScenarioFile(name)) return [findByName('scenario', name, catalogue)];
+    const file = await loadScenarios(name, knownNames(flags));
+    if (file.wrongNames) for (const scenario of file.scenarios) wrongNames.set(scenario, file.wrongNames);
+    return file.scenarios;
   };
   const found = (await Promise.all(names.map(find))).flat();
   // `all,failover` runs failover once.
-  return names.includes(ALL) ? [...new Set(found)] : found;
+  return { scenarios: names.includes(ALL) ? [...new Set(found)] : found, wrongNames };
 };

@@ -1,6 +1,8 @@
 /** The runs that a command line asks for. */
+import type { UsageError } from '../../model/errors.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
+import type { Scenario } from '../../model/scenario.ts';
 import type { Overrides, RunPlan } from '../../planning/plan-run.ts';
 import type { SkippedRun } from '../../report/report.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
@@ -36,6 +38,8 @@ export interface Selection {
   readonly omitsUnfit: boolean;
   /** The description of the servers, where it is not ours. */
   readonly composeFile: string | undefined;
+  /** For scenarios from files with wrong names of locks or servers. */
+  readonly wrongNames?: ReadonlyMap<Scenario, UsageError>;
 }
 
 export const overridesOf = (

@@ -115,14 +115,19 @@ const onlyNeeded = (namespace: NamespacePlan, nodes: readonly NodePlan[]): Names
   return { ...namespace, ports: namespace.ports.filter((port) => needed.has(port)) };
 };
 
-/** @throws UsageError if the file lacks something that the run needs */
-export const planCluster = (file: ComposeFile, wish: ClusterRequirements): ClusterPlan => {
+/** The servers of these topologies, and the ledger. */
+export const servicesFor = (file: ComposeFile, wish: Pick<ClusterRequirements, 'topologies' | 'servers'>): [string, ComposeService][] => {
   const wanted = new Set<NodeRole>(['ledger', ...wish.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles)]);
   const onlyOne = wish.topologies.every((kind) => kind === 'single');
   const count = onlyOne ? 1 : (wish.servers?.independent ?? Number.POSITIVE_INFINITY);
   const all = Object.entries(file.services).filter(([, service]) => wanted.has(service.labels['redlock-chaos.role'] as NodeRole));
   const surplus = all.filter(([, service]) => service.labels['redlock-chaos.role'] === 'independent').slice(count);
-  const services = all.filter((entry) => !surplus.includes(entry));
+  return all.filter((entry) => !surplus.includes(entry));
+};
+
+/** @throws UsageError if the file lacks something that the run needs */
+export const planCluster = (file: ComposeFile, wish: ClusterRequirements): ClusterPlan => {
+  const services = servicesFor(file, wish);
   checkNames(file, wish, new Set(services.map(([name]) => name)));
   const sentinelNamespaces = services
     .filter(([, service]) => service.labels['redlock-chaos.role'] === 'sentinel')

@@ -8,7 +8,8 @@ import { parseThreshold } from '../../model/threshold.ts';
 import type { Millis } from '../../model/time.ts';
 import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../model/topology.ts';
 import { findMistakes, type Mistake } from './mistakes.ts';
-import { defaultStepName, entriesOf, isRecord, strayNames, vainPromotions } from './references.ts';
+import { below, entriesOf, isRecord, storiesIn } from './raw-scenario.ts';
+import { defaultStepName, strayNames, vainPromotions } from './references.ts';
 import { type ParsedScenario, type ParsedStory, placeOf, scenarioSchema } from './schema.ts';
 
 /** Each fault with its own parameters. */
@@ -16,9 +17,6 @@ export const faultSchema = z.discriminatedUnion(
   'kind',
   FAULTS.map(({ parameters }) => parameters) as unknown as [z.ZodObject<{ kind: z.ZodLiteral<string> }>],
 );
-
-const below = (path: readonly PropertyKey[], mistakes: readonly Mistake[]): Mistake[] =>
-  mistakes.map((mistake) => ({ ...mistake, path: [...path, ...mistake.path] }));
 
 const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>): Mistake[] => {
   const drawn = isRecord(random) ? entriesOf(random.faults) : [];
@@ -45,12 +43,7 @@ const mistakesOfStory = (topology: TopologyKind, story: unknown): Mistake[] =>
     ? [...mistakesOfFaults(story), ...strayNames(story), ...vainPromotions(topology, story), ...mistakesOfThresholds(story)]
     : [];
 
-const storiesIn = (value: unknown): (readonly [topology: TopologyKind, story: unknown])[] => {
-  const stories = isRecord(value) && isRecord(value.stories) ? value.stories : {};
-  return TOPOLOGY_KINDS.filter((kind) => stories[kind] !== undefined).map((kind) => [kind, stories[kind]]);
-};
-
-/** All mistakes of a scenario, except in names of locks: those count only if the locks are run, and a lock of the user's own replaces them. */
+/** All mistakes of a scenario, except in names of locks and servers, which depend on the command. */
 export const mistakesIn = (value: unknown): Mistake[] => [
   ...findMistakes(scenarioSchema, value, placeOf),
   ...storiesIn(value).flatMap(([topology, story]) => below(['stories', topology], mistakesOfStory(topology, story))),

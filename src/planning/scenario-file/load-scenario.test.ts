@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readComposeFile } from '../../infra/compose/file.ts';
+import { composePath } from '../../infra/package-root.ts';
 import { UsageError } from '../../model/errors.ts';
 import { loadScenarios } from './load-scenario.ts';
 
@@ -11,11 +13,13 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
+const KNOWN = { locks: ['single', 'sentinel', 'redlock'], compose: readComposeFile(composePath()) };
+
 /** The line of the error, and those below it, without the folder. */
 const refusal = async (name: string, content: string): Promise<string[]> => {
   const path = join(folder, name);
   writeFileSync(path, content);
-  const error = await loadScenarios(path).then(
+  const error = await loadScenarios(path, KNOWN).then(
     () => undefined,
     (thrown: unknown) => thrown,
   );
@@ -47,6 +51,36 @@ it('names every mistake with its line and column', async () => {
   ]);
 });
 
+it('names wrong locks and servers together with the other mistakes', async () => {
+  const file = `name: mine
+locks: [redlok, single]
+expect: { mutex: holds }
+broken: [{ lock: sentinal, expect: holds }]
+stories:
+  independent:
+    servers: { independent: 3, nodes: { redis-4: { appendonly: 'yes' } } }
+    steps:
+      - inject: { kind: kill, nodes: [redis-3, a vot, primary, constructor, votes of c1] }
+    expect: hold
+  sentinel:
+    steps:
+      - inject: { kind: cut-replication, to: [redis-7, redis-1] }
+    expect: holds
+`;
+  const ofThree = 'on independent Redis. The servers are redis-1, redis-2, redis-3';
+  expect((await refusal('mine.yaml', file)).slice(1)).toEqual([
+    'mine.yaml:2:9: locks: no lock is called "redlok". Did you mean redlock?',
+    'mine.yaml:3:11: mutex: no lock is called "mutex". `redlock-chaos list` lists them all',
+    'mine.yaml:4:12: lock: no lock is called "sentinal". Did you mean sentinel?',
+    `mine.yaml:7:41: redis-4: no server is called "redis-4" ${ofThree}`,
+    'mine.yaml:9:48: nodes: no server is called "a vot" on independent Redis. Did you mean a vote?',
+    'mine.yaml:9:55: nodes: "primary" matches no server on independent Redis',
+    `mine.yaml:9:64: nodes: no server is called "constructor" ${ofThree}`,
+    'mine.yaml:10:5: expect: "hold": not known. Did you mean holds?',
+    expect.stringMatching(/^mine\.yaml:13:56: to: no server is called "redis-1" on .*Sentinel.* are redis-6, redis-7, /),
+  ]);
+});
+
 it('names one mistake in one line, what is missing at the key around it', async () => {
   expect(await refusal('mine.yaml', 'name: mine\nstories:\n  single:\n    steps: []\n')).toEqual([
     expect.stringMatching(/^mine\.yaml:3:3: expect: missing\. Write holds, /),
@@ -70,7 +104,7 @@ it('names all that keeps a file from being YAML', async () => {
 it('takes an ending in capitals and old line ends, and names a space that is none', async () => {
   const path = join(folder, 'MINE.YAML');
   writeFileSync(path, 'name: mine\rstories: { single: { expect: holds } }\r');
-  expect(await loadScenarios(path)).toMatchObject([{ name: 'mine' }]);
+  expect(await loadScenarios(path)).toMatchObject({ scenarios: [{ name: 'mine' }] });
   expect(await refusal('mine.yaml', 'name:\u00a0mine\nstories: { single: { expect: holds } }\n')).toEqual([
     expect.stringMatching(/^mine\.yaml:1:6: a no-break space/),
   ]);

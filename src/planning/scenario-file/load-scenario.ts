@@ -9,6 +9,8 @@ import type { Scenario } from '../../model/scenario.ts';
 import { decodeText } from '../../model/text-encoding.ts';
 import { completeScenario, mistakesIn } from './check-scenario.ts';
 import type { Mistake } from './mistakes.ts';
+import { below } from './raw-scenario.ts';
+import { type KnownNames, wrongNamesIn } from './wrong-names.ts';
 import { type Position, readYamlSource } from './yaml-source.ts';
 
 const YAML = ['.yaml', '.yml'];
@@ -45,12 +47,12 @@ interface Content {
 const MOST_MISTAKES = 20;
 
 /** One mistake is one line. Of several, each has its own. */
-const refuse = (path: string, mistakes: readonly string[]): never => {
+const refusal = (path: string, mistakes: readonly string[]): UsageError => {
   const hint = `See ${join(docsFrom(process.cwd()), 'scenario-file.md')} for all fields.`;
   const [only = '', ...others] = mistakes;
-  if (others.length === 0) throw new UsageError(only, { hint });
+  if (others.length === 0) return new UsageError(only, { hint });
   const rest = mistakes.length - MOST_MISTAKES;
-  throw new UsageError(`${path}: ${plural(mistakes.length, 'mistake')}`, {
+  return new UsageError(`${path}: ${plural(mistakes.length, 'mistake')}`, {
     hint,
     choices: [...mistakes.slice(0, MOST_MISTAKES), ...(rest > 0 ? [`and ${rest} more`] : [])],
   });
@@ -65,7 +67,7 @@ const withLastKey = ({ path, message }: Mistake): string => {
 const readYaml = (path: string): Content => {
   const { value, errors, positionOf } = readYamlSource(decodeText(readFileSync(path)));
   const at = ({ line, col }: Position, message: string): string => `${path}:${line}:${col}: ${message}`;
-  if (errors.length > 0) refuse(path, [...new Set(errors.map(({ position, message }) => at(position, message)))]);
+  if (errors.length > 0) throw refusal(path, [...new Set(errors.map(({ position, message }) => at(position, message)))]);
   return {
     value,
     tell: (mistake) => at(positionOf(mistake.path), withLastKey(mistake)),
@@ -91,8 +93,14 @@ const read = async (path: string): Promise<Content> => {
   }
 };
 
+interface ScenarioFile {
+  readonly scenarios: readonly Scenario[];
+  /** Lists the file's wrong names of locks and servers. They do no harm in a scenario or story that is not run, so the caller decides. */
+  readonly wrongNames: UsageError | undefined;
+}
+
 /** @throws UsageError naming the file, and every mistake in it with its position */
-export const loadScenarios = async (path: string): Promise<Scenario[]> => {
+export const loadScenarios = async (path: string, known: KnownNames = {}): Promise<ScenarioFile> => {
   if (!existsSync(path)) throw new UsageError(`${path}: there is no such file`);
   if (![...YAML, ...MODULES].includes(endingOf(path))) {
     throw new UsageError(`${path}: not a scenario`, {
@@ -106,9 +114,10 @@ export const loadScenarios = async (path: string): Promise<Scenario[]> => {
       : 'A module exports it: export default defineScenario({ … }).';
     throw new UsageError(`${path}: holds no scenario`, { hint });
   }
-  const mistakes = Array.isArray(value)
-    ? value.flatMap((one, index) => mistakesIn(one).map((mistake) => ({ ...mistake, path: [index, ...mistake.path] })))
-    : mistakesIn(value);
-  if (mistakes.length > 0) refuse(path, [...new Set(mistakes.sort(order).map(tell))]);
-  return [value].flat().map(completeScenario);
+  const inEach = (find: (scenario: unknown) => Mistake[]): Mistake[] =>
+    Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
+  const listed = (mistakes: readonly Mistake[]): UsageError => refusal(path, [...new Set(mistakes.toSorted(order).map(tell))]);
+  const [mistakes, wrongNames] = [inEach(mistakesIn), inEach((scenario) => wrongNamesIn(scenario, known))];
+  if (mistakes.length > 0) throw listed([...mistakes, ...wrongNames]);
+  return { scenarios: [value].flat().map(completeScenario), wrongNames: wrongNames.length > 0 ? listed(wrongNames) : undefined };
 };

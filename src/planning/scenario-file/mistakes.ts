@@ -24,7 +24,7 @@ const TYPES: Readonly<Record<string, string>> = {
 
 const LONGEST_VALUE = 40;
 
-const quote = (value: unknown): string => {
+export const quote = (value: unknown): string => {
   const text = JSON.stringify(value) ?? String(value);
   return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE)}…` : text;
 };

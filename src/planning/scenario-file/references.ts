@@ -6,17 +6,7 @@ import { isContenderName } from '../../model/scenario.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import type { Mistake } from './mistakes.ts';
-
-type Path = readonly PropertyKey[];
-
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-export const entriesOf = (value: unknown): readonly (readonly [key: string | number, value: unknown])[] =>
-  Array.isArray(value) ? value.map((one, index) => [index, one] as const) : isRecord(value) ? Object.entries(value) : [];
-
-/** Every text in a value, with the keys that lead to it. */
-const textsIn = (value: unknown, path: Path = []): (readonly [path: Path, text: string])[] =>
-  typeof value === 'string' ? [[path, value]] : entriesOf(value).flatMap(([key, inner]) => textsIn(inner, [...path, key]));
+import { entriesOf, isRecord, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
 const NAMING_CONTENDERS: readonly PropertyKey[] = ['nodes', 'from', 'contender', 'by', 'until', 'let', 'keep', 'waiting'];

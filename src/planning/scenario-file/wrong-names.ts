@@ -1,0 +1,77 @@
+/** Finds names of locks and servers that do not exist. The scenario may have other mistakes, so nothing is known of its form. */
+import { isAvailable, namesIn, nodeWordsFor } from '../../faults/target.ts';
+import type { ComposeFile } from '../../infra/compose/file.ts';
+import { servicesFor } from '../../infra/compose/plan-cluster.ts';
+import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../model/topology.ts';
+import { similarName } from '../find-by-name.ts';
+import { type Mistake, quote } from './mistakes.ts';
+import { below, entriesOf, isRecord, storiesIn, textsIn } from './raw-scenario.ts';
+
+/** What the names in a scenario refer to. Names of a kind that is left out are not checked. */
+export interface KnownNames {
+  readonly locks?: readonly string[];
+  readonly compose?: ComposeFile;
+}
+
+type Named = ReturnType<typeof textsIn>;
+
+const at = (value: unknown, key: string): unknown => (isRecord(value) ? value[key] : undefined);
+const keysOf = (value: unknown, ...path: readonly string[]): Named =>
+  Object.keys(isRecord(value) ? value : {}).map((key) => [[...path, key], key]);
+const unknownAmong = (known: readonly string[], named: Named, describe: (name: string) => string): Mistake[] =>
+  named.filter(([, name]) => !known.includes(name)).map(([path, name]) => ({ path, message: describe(name) }));
+
+const didYouMean = (name: string, known: readonly string[]): string | undefined => {
+  const similar = similarName(name, known);
+  return similar && `Did you mean ${similar}?`;
+};
+
+const lockNamesIn = (scenario: unknown): Named => [
+  ...textsIn(at(scenario, 'locks'), ['locks']),
+  ...keysOf(at(scenario, 'expect'), 'expect'),
+  ...entriesOf(at(scenario, 'broken')).flatMap(([index, broken]) => textsIn(at(broken, 'lock'), ['broken', index, 'lock'])),
+];
+
+/** Texts in the steps and random faults of a story, under this key. */
+const valuesOf = (story: unknown, key: string): Named =>
+  ['steps', 'random']
+    .flatMap((part) => textsIn(at(story, part), [part]))
+    .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
+
+const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): Mistake[] => {
+  const independent = at(at(story, 'servers'), 'independent');
+  const services = servicesFor(compose, { topologies: [topology], ...(typeof independent === 'number' && { servers: { independent } }) });
+  const nodes = services.map(([name, { labels }]) => ({ name, role: labels['redlock-chaos.role'] as NodeRole }));
+  // The mistake is in the compose file then.
+  if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) return [];
+  const all = nodes.map(({ name }) => name);
+  const targets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
+  const there = `on ${topologyInWords(topology)}`;
+  // Server names differ by one digit, so the most similar one would be a bad guess.
+  const noServer = (name: string, hint = `The servers are ${targets.join(', ')}`): string =>
+    `no server is called ${quote(name)} ${there}. ${hint}`;
+  const selected = valuesOf(story, 'nodes');
+  const named = selected.filter(([, text]) => namesIn(text).length > 0);
+  const vain = selected.filter(([, word]) => !isAvailable(word, nodes));
+  return [
+    ...unknownAmong(targets, named, (name) => noServer(name, didYouMean(name, nodeWordsFor(nodes)))),
+    ...vain.map(([path, word]) => ({ path, message: `${quote(word)} matches no server ${there}` })),
+    ...unknownAmong(targets, valuesOf(story, 'to'), noServer),
+    ...unknownAmong(all, keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'), noServer),
+  ];
+};
+
+const wrongLocks = (scenario: unknown, locks: readonly string[]): Mistake[] =>
+  unknownAmong(
+    locks,
+    lockNamesIn(scenario),
+    (name) => `no lock is called ${quote(name)}. ${didYouMean(name, locks) ?? '`redlock-chaos list` lists them all'}`,
+  );
+
+export const wrongNamesIn = (scenario: unknown, { locks, compose }: KnownNames): Mistake[] => [
+  ...(locks ? wrongLocks(scenario, locks) : []),
+  ...storiesIn(scenario).flatMap(([topology, story]) =>
+    // The user's own servers are in no file.
+    compose && topology !== 'other' ? below(['stories', topology], wrongServers(topology, story, compose)) : [],
+  ),
+];
