@@ -55,8 +55,14 @@ export class RedisServer extends RedisConnection implements Server {
     this.#endpoint = endpoint;
   }
 
+  /** Sentinel closes all connections to a server whose role it changes, so a request that was lost with its connection is sent once more. */
   async info(section: string): Promise<string> {
-    return String(await this.call('INFO', section));
+    const { connection } = this;
+    const reply = await this.call('INFO', section).catch((error: unknown) => {
+      if (connection === undefined || connection === this.connection) throw error;
+      return this.call('INFO', section);
+    });
+    return String(reply);
   }
 
   async process(): Promise<ServerProcess> {
