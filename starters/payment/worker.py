@@ -1,4 +1,5 @@
 # Pays each order once, unless the lock lets two in. The same payments are made without and with an idempotency key.
+# They are appended to without-key.txt and with-key.txt. Delete both files to start again.
 import fcntl
 import os
 
