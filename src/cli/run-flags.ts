@@ -106,12 +106,14 @@ export interface Jobs {
   readonly least: number;
   /** While the machine has room for them. */
   readonly most: number;
+  /** On average, for estimates of time. */
+  readonly usual: number;
 }
 
 /** Default jobs for each processor, and their limit. A Docker engine starts containers one by one. */
 const USUAL_JOBS = {
-  local: { least: 2, most: 6, limit: 12 },
-  docker: { least: 1, most: 1, limit: 4 },
+  local: { least: 2, usual: 3, most: 6, limit: 12 },
+  docker: { least: 1, usual: 1, most: 1, limit: 4 },
 } as const satisfies Record<Deployment['mode'], Jobs & { readonly limit: number }>;
 
 /** Runs that wait for a long lease need no processor, but memory for their programs. */
@@ -126,9 +128,9 @@ export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], w
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {
-    const { least, most, limit } = USUAL_JOBS[mode];
+    const { least, usual, most, limit } = USUAL_JOBS[mode];
     const inAll = (each: number): number =>
       fixed ?? Math.max(Math.min(each * availableParallelism(), limit), Math.min(waiting + 1, MOST_WAITING_JOBS));
-    return { least: inAll(least), most: inAll(most) };
+    return { least: inAll(least), usual: inAll(usual), most: inAll(most) };
   };
 };

@@ -10,9 +10,6 @@ import type { PreparedRuns } from './prepare-runs.ts';
 import { runCells } from './run-cells.ts';
 import type { CommandContext } from './run-context.ts';
 
-/** On average, this many times the least number of jobs go on at once. */
-const USUAL_JOBS_FACTOR = 1.5;
-
 interface RunSettings {
   /** How often each run is repeated. */
   readonly trials: number;
@@ -37,8 +34,7 @@ export const makeRuns = async (
     await makeAll(prepared, settings, output, context);
     return;
   }
-  const { least, most } = settings.jobs;
-  const chosen = withinBudget(prepared.cells, { ...settings, jobs: Math.min(most, USUAL_JOBS_FACTOR * least), budget });
+  const chosen = withinBudget(prepared.cells, { ...settings, jobs: settings.jobs.usual, budget });
   const cells = prepared.cells.filter((cell) => chosen.has(cell));
   const begun = await makeAll({ ...prepared, cells }, settings, output, context);
   if (context.signal.aborted) return;
