@@ -70,6 +70,9 @@ export class Coverage implements Checker {
     lost: (lock, line, holds) => this.#unmetLosses.lost(lock, line, holds),
     opened: (hold) => this.#opened(hold),
     granted: (grant) => this.#granted(grant),
+    'invoke acquire': ({ writer, at }) => {
+      for (const fault of this.#open) fault.checkUse(writer, at);
+    },
     'ok acquire': (event, _, holds) => this.#answered(event, holds),
     'fail acquire': (event, _, holds) => {
       this.#unreadyServers.failed(event);
@@ -141,12 +144,14 @@ export class Coverage implements Checker {
     if (!span || event.phase !== 'inject' || !mustMeet(this.#begin.coverage, event.step)) return;
     const fault = new FaultOnLock(span, this.#servers);
     for (const grant of this.#live.values()) if (isLive(grant, event.at)) fault.checkGrant(grant);
-    for (const hold of holds.unfinished().holds) fault.checkHold(hold);
+    const unfinished = holds.unfinished();
+    for (const hold of unfinished.holds) fault.checkHold(hold);
+    for (const { event: request } of unfinished.operations) fault.checkUse(request.writer, request.at);
     this.#faults.push(fault);
     if (this.#begin.unseen) {
       // Nothing shows which server granted a later lock, so later holds say nothing about this fault.
       if (this.#refusedSteps.has(event.step)) return;
-      this.#unreadyServers.injected(span, holds.unfinished().holds);
+      this.#unreadyServers.injected(span, unfinished.holds);
     }
     this.#open = [...this.#open, fault];
   }
@@ -173,8 +178,8 @@ export class Coverage implements Checker {
           `${this.#compares ? 'No two ever changed the same' : 'Nobody ever wanted the lock while another was inside'}, so nothing was tested.`,
         ),
       );
-    for (const { fault, met } of this.#faults)
-      if (!met && !this.#refused) missing.push(finding(`"${fault.words}" met no live lock.`, [fault.injectLine]));
+    for (const { fault, met, bystanders } of this.#faults)
+      if (!met && !this.#refused) missing.push(finding(unmetInWords(fault.words, bystanders), [fault.injectLine]));
     if (!available) return missing;
     for (const { fault, met, tested, unchallenged } of this.#faults) {
       // An unproved fault is reported elsewhere.
@@ -226,6 +231,9 @@ export class Coverage implements Checker {
     } as const;
   }
 }
+
+const unmetInWords = (fault: string, bystanders: readonly string[]): string =>
+  `"${fault}" met no live lock${bystanders.length > 0 ? `: ${list(bystanders)} neither held nor asked for it` : ''}.`;
 
 const unreadyInWords = (fault: string, holder: string): string =>
   `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;

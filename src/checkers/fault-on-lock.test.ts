@@ -60,6 +60,38 @@ class Servers {
   verdict = (story: HistoryBuilder) => this.judged(story).verdict;
 }
 
+describe("a fault on one contender's own link", () => {
+  const one = new Servers('single', 1);
+  const { asks, inside, told, turns, verdict } = one;
+  const cut = (story: HistoryBuilder, ...phases: readonly ('inject' | 'proved' | 'heal' | 'healed')[]): HistoryBuilder => {
+    for (const phase of phases) story.fault('cut', phase, { fault: 'cut', targets: ['c1>redis-1'] });
+    return story;
+  };
+
+  it('has not met the lock if only others used it meanwhile', () => {
+    const story = cut(turns(cut(told(), 'inject', 'proved')), 'heal', 'healed');
+    expect(one.judged(turns(asks(story, 'c1')))).toMatchObject({
+      verdict: 'inconclusive',
+      values: { met: 0 },
+      findings: [{ text: '"cut c1>redis-1" met no live lock: c1 neither held nor asked for it.' }],
+    });
+  });
+
+  it('has if that contender asked meanwhile', () => {
+    expect(verdict(cut(asks(turns(cut(told(), 'inject', 'proved')), 'c1', { 1: 'timeout' }), 'heal', 'healed'))).toBe('pass');
+  });
+
+  it('has if its request was under way', () => {
+    const story = told();
+    story.invoke('c1', 'acquire');
+    expect(verdict(cut(turns(cut(story, 'inject', 'proved')), 'heal', 'healed'))).toBe('pass');
+  });
+
+  it('has if it held the lock', () => {
+    expect(verdict(cut(asks(cut(inside(told(), 'c1'), 'inject', 'proved'), 'c2'), 'heal', 'healed').exitAndRelease('c1'))).toBe('pass');
+  });
+});
+
 describe('a fault that takes away the only server', () => {
   const one = new Servers('single', 1);
   const { asks, fault, inside, killed, told, turns, verdict } = one;

@@ -2,6 +2,8 @@
 import { type FaultSpan, LOSSES } from '../history/fault-spans.ts';
 import type { Grant, Hold } from '../history/holds.ts';
 import type { Outcome } from '../model/event.ts';
+import { processOf } from '../model/life.ts';
+import { isContenderName } from '../model/scenario.ts';
 import type { Nanos } from '../model/time.ts';
 import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
 
@@ -42,12 +44,13 @@ interface HitHold {
  */
 export class FaultOnLock {
   readonly fault: FaultSpan;
-  /** A lease that the fault can affect was running or granted while it acted. */
-  met = false;
   /** A holder was told that the lock may be lost, and left. */
   leftInTime = false;
   readonly #servers: ServerState;
   readonly #leavesEnough: boolean;
+  /** A lease that the fault can affect was running or granted while it acted. */
+  #metLease = false;
+  #bystanders: readonly string[];
   #hitHolds: HitHold[] = [];
   /** Set once it is certain that the lock was tested. */
   #isTested = false;
@@ -57,6 +60,21 @@ export class FaultOnLock {
     this.fault = fault;
     this.#servers = servers;
     this.#leavesEnough = servers.enough;
+    this.#bystanders = ownersOfLinks(fault);
+  }
+
+  get met(): boolean {
+    return this.#metLease && this.#bystanders.length === 0;
+  }
+
+  /** The contenders whose own links the fault hit, if none of them has held or asked for a lock while it acted. */
+  get bystanders(): readonly string[] {
+    return this.#bystanders;
+  }
+
+  /** Call it for each request that is under way at the start of the fault, and for each later one. */
+  checkUse(contender: string, since: Nanos): void {
+    if (since < this.fault.healAt && this.#bystanders.includes(processOf(contender))) this.#bystanders = [];
   }
 
   get tested(): boolean {
@@ -70,7 +88,8 @@ export class FaultOnLock {
 
   /** Call it for each live grant at the start of the fault, and for each later one. */
   checkGrant(grant: Grant): void {
-    this.met ||= grant.okAt < this.fault.healAt && this.#concerns(grant);
+    this.checkUse(grant.contender, grant.okAt);
+    this.#metLease ||= grant.okAt < this.fault.healAt && this.#concerns(grant);
   }
 
   /** Whether the fault can affect this grant. Without recorded answers, its key may be on any node, or on the new primary after a failover. */
@@ -84,6 +103,7 @@ export class FaultOnLock {
 
   /** Call it for each open hold at the start of the fault, and for each later one. */
   checkHold(hold: Hold): void {
+    this.checkUse(hold.contender, hold.enterAt);
     const isHit = hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#concerns(hold.grant);
     if (this.#isTested || !(this.#leavesEnough || isHit)) return;
     this.#hitHolds.push({ hold, keys: new LeftoverKeys() });
@@ -170,6 +190,12 @@ export class FaultOnLock {
     return [...new Set(this.#hitHolds.map(({ hold }) => hold.contender))];
   }
 }
+
+/** Empty unless the fault hits nothing but links of single contenders, such as `c1>redis-2`. */
+const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
+  const sources = targets.map((target) => target.slice(0, Math.max(0, target.indexOf('>'))));
+  return sources.every(isContenderName) ? [...new Set(sources)] : [];
+};
 
 /** Whether the node refused an attempt because of this holder's key. Without recorded answers, the key may be on any node. */
 const isRefusedFor = ({ grant }: Hold, node: string, at: Nanos): boolean =>
