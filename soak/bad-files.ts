@@ -1,4 +1,5 @@
 /** Feeds damaged scenarios, compose files, run folders and histories: each is taken, or refused in one clear line that does not look like a crash. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { SCENARIOS } from '../chaos/catalogue.ts';
 import { RunningCommand } from '../src/cli/command.fixture.ts';
 import { check } from '../src/cli/commands/check-command.ts';
+import { knownNames } from '../src/cli/selection/names-in-files.ts';
 import { readComposeFile } from '../src/infra/compose/file.ts';
 import { planCluster } from '../src/infra/compose/plan-cluster.ts';
 import { composePath } from '../src/infra/package-root.ts';
@@ -31,6 +33,8 @@ interface Kind {
   readonly words: readonly string[];
 }
 
+const KNOWN_NAMES = knownNames({});
+
 const resolveAll = ({ locks, ...rest }: Scenario): void => {
   for (const lock of locks) planRun({ locks, ...rest }, lock, { lockOptions: {} }, 'seed');
 };
@@ -39,7 +43,7 @@ const kindsFor = (run: string): readonly Kind[] => [
   {
     file: 'scenario.yaml',
     whole: (soak) => JSON.stringify(oneOf(soak, ...SCENARIOS), null, 2),
-    read: async (path) => (await loadScenarios(path)).forEach(resolveAll),
+    read: async (path) => (await loadScenarios(path, KNOWN_NAMES)).scenarios.forEach(resolveAll),
     words: ['run', '--infra', 'local', '--scenario', 'scenario.yaml'],
   },
   {

@@ -19,7 +19,7 @@ import { addRunCommand, splitProgram } from './commands/run-command.ts';
 import { addSetupCommand } from './commands/setup-command.ts';
 import { addShrinkCommand } from './commands/shrink-command.ts';
 import { addUpCommand } from './commands/up-command.ts';
-import { say, surviveClosedOutput } from './output/output.ts';
+import { sayError, surviveClosedOutput } from './output/output.ts';
 
 /** Runs one command, and sets `process.exitCode`. */
 export const main = async (typed: readonly string[], scenarios: readonly Scenario[]): Promise<void> => {
@@ -51,8 +51,7 @@ export const main = async (typed: readonly string[], scenarios: readonly Scenari
     if (error instanceof CommanderError) {
       process.exitCode = error.exitCode === 0 ? EXIT.asExpected : EXIT.usage; // commander has said why
     } else if (error instanceof RedlockChaosError) {
-      say(error.sentence);
-      for (const choice of error.choices) process.stderr.write(`  ${escapeText(choice)}\n`);
+      sayError(error);
       process.exitCode = error.exitCode;
     } else {
       const lines = String(error instanceof Error ? error.stack : error).split('\n');

@@ -1,6 +1,10 @@
 /** Turns a story with `inTurn` into ordinary steps, so that the plan can be printed, stored and replayed. The step `crash` becomes `crash-a`, `crash-b`, … */
 import type { NodeSelector, Step, Story } from '../model/scenario.ts';
 
+const THIS_SERVER = 'this server';
+const THE_OTHERS = 'the others';
+export const TURN_WORDS: readonly string[] = [THIS_SERVER, THE_OTHERS];
+
 const nameIn = (step: string, server: string): string => `${step}-${server}`;
 
 const stepIn = (step: Step, server: string, servers: readonly string[]): Step => {
@@ -8,8 +12,8 @@ const stepIn = (step: Step, server: string, servers: readonly string[]): Step =>
   if ('heal' in step) return { ...step, name, heal: step.heal.map((healed) => nameIn(healed, server)) };
   if (!('inject' in step) || step.inject['nodes'] === undefined) return { ...step, name };
   const words = new Map([
-    ['this server', [server]],
-    ['the others', servers.filter((other) => other !== server)],
+    [THIS_SERVER, [server]],
+    [THE_OTHERS, servers.filter((other) => other !== server)],
   ]);
   const nodes = [step.inject['nodes'] as NodeSelector].flat().flatMap((word) => words.get(word) ?? word);
   return { ...step, name, inject: { ...step.inject, nodes } };

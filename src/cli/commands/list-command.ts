@@ -9,6 +9,7 @@ import { renderScenario } from '../../report/scenarios/scenario-text.ts';
 import { renderScenariosPage } from '../../report/scenarios/scenarios-page.ts';
 import { wrapUnderColumns } from '../../report/text/wrap.ts';
 import { anyText, offering } from '../options.ts';
+import { sayError } from '../output/output.ts';
 import { knownNames } from '../selection/names-in-files.ts';
 
 type ListEntry = readonly [name: string, sentence: string];
@@ -46,10 +47,11 @@ const lockInWords = ({ name, sentence, broken, options }: LockDefinition): strin
 const describe = async (name: string, scenarios: readonly Scenario[]): Promise<string> => {
   const lock = LOCKS.find((one) => one.name === name);
   if (lock) return lockInWords(lock);
-  const selectedScenarios = isScenarioFile(name)
-    ? (await loadScenarios(name, knownNames({}))).scenarios
-    : [findByName('scenario', name, scenarios)];
-  return selectedScenarios.map(renderScenario).join('\n');
+  if (!isScenarioFile(name)) return renderScenario(findByName('scenario', name, scenarios));
+  const file = await loadScenarios(name, knownNames({}));
+  // The names may be right with another lock or compose file, so they are no reason to refuse.
+  if (file.wrongNames) sayError(file.wrongNames);
+  return file.scenarios.map(renderScenario).join('\n');
 };
 
 export const addListCommand = (program: Command, scenarios: readonly Scenario[]): void => {

@@ -1,5 +1,5 @@
 /** Handles errors of standard output and error. A closed pipe (`| head`) or terminal is ignored. A full disk is exit 4. */
-import { EXIT } from '../../model/errors.ts';
+import { EXIT, type RedlockChaosError } from '../../model/errors.ts';
 import { escapeText } from '../../report/text/escape.ts';
 
 const READER_GONE: readonly (string | undefined)[] = ['EPIPE', 'EIO'];
@@ -19,4 +19,10 @@ export const surviveClosedOutput = (): void => {
       process.exitCode = EXIT.infrastructure;
     });
   });
+};
+
+/** Its sentence, and each of its choices on a line below. */
+export const sayError = ({ sentence, choices }: RedlockChaosError): void => {
+  say(sentence);
+  for (const choice of choices) process.stderr.write(`  ${escapeText(choice)}\n`);
 };

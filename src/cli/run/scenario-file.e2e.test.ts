@@ -122,10 +122,11 @@ describe('a scenario file', () => {
     expect(stderr).toMatch(message);
   });
 
-  it('is told by list', async () => {
-    using command = inFolder({ 'mine.yaml': YAML }, 'list', './mine.yaml');
-    const { code, stdout } = await command.finished;
+  it('is described by list, which warns of a wrong name', async () => {
+    using command = inFolder({ 'mine.yaml': YAML.replace('[redlock]', '[redlok]') }, 'list', './mine.yaml');
+    const { code, stdout, stderr } = await command.finished;
     expect(code).toBe(0);
+    expect(stderr).toMatch(/mine\.yaml:\d+:9: locks: no lock is called "redlok"/);
     expect(stdout).toContain('One node dies under a holder.');
   });
 

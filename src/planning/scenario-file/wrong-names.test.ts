@@ -18,7 +18,15 @@ it('checks only the kinds of names that it knows', () => {
   expect(wrong({ compose: KNOWN.compose })).toEqual(['stories.single.random.faults.0.nodes']);
 });
 
-it.each([null, 7, { locks: 7, broken: [null], stories: { single: null, sentinel: { steps: 7, servers: [] } } }])(
+it('knows the words of `inTurn` only with it', () => {
+  const steps = [{ inject: { kind: 'kill', nodes: 'this server' } }];
+  expect(wrongNamesIn({ stories: { etcd: { steps, inTurn: true } } }, KNOWN)).toEqual([]);
+  expect(wrongNamesIn({ stories: { etcd: { steps } } }, KNOWN)).toMatchObject([
+    { message: expect.stringContaining('needs `inTurn: true`') },
+  ]);
+});
+
+it.each([{ locks: [{ a: 'b' }] }, null, 7, { locks: 7, broken: [null], stories: { single: null, sentinel: { steps: 7, servers: [] } } }])(
   'takes any form: %j',
   (value) => {
     expect(wrongNamesIn(value, KNOWN)).toEqual([]);

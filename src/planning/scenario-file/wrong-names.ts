@@ -4,6 +4,7 @@ import type { ComposeFile } from '../../infra/compose/file.ts';
 import { servicesFor } from '../../infra/compose/plan-cluster.ts';
 import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
+import { TURN_WORDS } from '../in-turn.ts';
 import { type Mistake, quote } from './mistakes.ts';
 import { below, entriesOf, isRecord, storiesIn, textsIn } from './raw-scenario.ts';
 
@@ -27,7 +28,8 @@ const didYouMean = (name: string, known: readonly string[]): string | undefined 
 };
 
 const lockNamesIn = (scenario: unknown): Named => [
-  ...textsIn(at(scenario, 'locks'), ['locks']),
+  // A map in place of a name is a mistake of form.
+  ...textsIn(at(scenario, 'locks'), ['locks']).filter(([path]) => path.length <= 2),
   ...keysOf(at(scenario, 'expect'), 'expect'),
   ...entriesOf(at(scenario, 'broken')).flatMap(([index, broken]) => textsIn(at(broken, 'lock'), ['broken', index, 'lock'])),
 ];
@@ -50,11 +52,16 @@ const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFi
   // Server names differ by one digit, so the most similar one would be a bad guess.
   const noServer = (name: string, hint = `The servers are ${targets.join(', ')}`): string =>
     `no server is called ${quote(name)} ${there}. ${hint}`;
-  const selected = valuesOf(story, 'nodes');
+  const turnWords = at(story, 'inTurn') ? TURN_WORDS : [];
+  const selected = valuesOf(story, 'nodes').filter(([, text]) => !turnWords.includes(text));
+  const hintFor = (name: string): string | undefined => {
+    if (TURN_WORDS.includes(name)) return 'That word needs `inTurn: true`';
+    return /\d$/.test(name) ? undefined : didYouMean(name, nodeWordsFor(nodes));
+  };
   const named = selected.filter(([, text]) => namesIn(text).length > 0);
   const vain = selected.filter(([, word]) => !isAvailable(word, nodes));
   return [
-    ...unknownAmong(targets, named, (name) => noServer(name, didYouMean(name, nodeWordsFor(nodes)))),
+    ...unknownAmong(targets, named, (name) => noServer(name, hintFor(name))),
     ...vain.map(([path, word]) => ({ path, message: `${quote(word)} matches no server ${there}` })),
     ...unknownAmong(targets, valuesOf(story, 'to'), noServer),
     ...unknownAmong(all, keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'), noServer),
@@ -65,7 +72,8 @@ const wrongLocks = (scenario: unknown, locks: readonly string[]): Mistake[] =>
   unknownAmong(
     locks,
     lockNamesIn(scenario),
-    (name) => `no lock is called ${quote(name)}. ${didYouMean(name, locks) ?? '`redlock-chaos list` lists them all'}`,
+    (name) =>
+      `no lock is called ${quote(name)}. ${didYouMean(name, locks) ?? '`redlock-chaos list` lists them all, and `--lock` takes a module of your own'}`,
   );
 
 export const wrongNamesIn = (scenario: unknown, { locks, compose }: KnownNames): Mistake[] => [

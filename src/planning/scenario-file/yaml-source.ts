@@ -1,5 +1,5 @@
 /** A YAML file as plain data, with the line and column of everything in it, as an editor counts them. */
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
 
 export interface Position {
   readonly line: number;
@@ -45,13 +45,42 @@ const noBreakSpaceNear = (text: string, offset: number): number | undefined => {
   return at < 0 ? undefined : start + at;
 };
 
+const SEVERAL_DOCUMENTS = 'a second document. Write several scenarios as one list, each beginning with `- name:`';
+
+interface Problem {
+  readonly offset: number;
+  readonly message: string;
+}
+
+/** The parser finds them only when it builds the value, and then without a position. */
+const aliasesWithoutAnchor = (document: Document): Problem[] => {
+  const anchors = new Set<string | undefined>();
+  const problems: Problem[] = [];
+  visit(document, {
+    Node: (_, node) => {
+      if (!isAlias(node)) anchors.add(node.anchor);
+      else if (!anchors.has(node.source))
+        problems.push({ offset: offsetOf(node) ?? 0, message: `no anchor &${node.source} comes before this alias` });
+    },
+  });
+  return problems;
+};
+
+const problemsIn = (document: Document): Problem[] => [
+  ...[...document.errors, ...document.warnings].map(({ pos: [offset], code, message }) => ({
+    offset,
+    message: code === 'MULTIPLE_DOCS' ? SEVERAL_DOCUMENTS : message,
+  })),
+  ...aliasesWithoutAnchor(document),
+];
+
 /** @throws ReferenceError for a file that grows too large by its aliases */
 export const readYamlSource = (written: string): YamlSource => {
   // In YAML a carriage return alone ends a line too. The parser does not know that.
   const text = written.replaceAll(/\r(?!\n)/g, '\n');
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error' });
-  const errors = [...document.errors, ...document.warnings].map(({ pos: [offset], message }) => {
+  const errors = problemsIn(document).map(({ offset, message }) => {
     const wrongSpace = noBreakSpaceNear(text, offset);
     return wrongSpace === undefined
       ? { position: lines.linePos(offset), message }
