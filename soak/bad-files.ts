@@ -1,5 +1,4 @@
 /** Feeds damaged scenarios, compose files, run folders and histories: each is taken, or refused in one clear line that does not look like a crash. */
-
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

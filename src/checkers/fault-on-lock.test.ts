@@ -16,7 +16,7 @@ class Servers {
     this.#nodes = Array.from({ length: count }, (_, at) => `redis-${at + 1}`);
   }
 
-  told = (ttl: number | null = 9_000): HistoryBuilder => new HistoryBuilder({ ttl });
+  newHistory = (ttl: number | null = 9_000): HistoryBuilder => new HistoryBuilder({ ttl });
 
   /** Granted by these, or by all. */
   inside = (story: HistoryBuilder, who: string, ...on: readonly number[]): HistoryBuilder =>
@@ -49,7 +49,7 @@ class Servers {
   /** c1 is inside, c2 was refused, and the servers die. */
   killed = (...nodes: readonly number[]): HistoryBuilder =>
     this.fault(
-      this.asks(this.inside(this.told(), 'c1'), 'c2'),
+      this.asks(this.inside(this.newHistory(), 'c1'), 'c2'),
       ['inject'],
       nodes.length > 0 ? nodes.map((node) => `redis-${node}`) : undefined,
     );
@@ -62,14 +62,14 @@ class Servers {
 
 describe("a fault on one contender's own link", () => {
   const one = new Servers('single', 1);
-  const { asks, inside, told, turns, verdict } = one;
+  const { asks, inside, newHistory, turns, verdict } = one;
   const cut = (story: HistoryBuilder, ...phases: readonly ('inject' | 'proved' | 'heal' | 'healed')[]): HistoryBuilder => {
     for (const phase of phases) story.fault('cut', phase, { fault: 'cut', targets: ['c1>redis-1'] });
     return story;
   };
 
   it('has not met the lock if only others used it meanwhile', () => {
-    const story = cut(turns(cut(told(), 'inject', 'proved')), 'heal', 'healed');
+    const story = cut(turns(cut(newHistory(), 'inject', 'proved')), 'heal', 'healed');
     expect(one.judged(turns(asks(story, 'c1')))).toMatchObject({
       verdict: 'inconclusive',
       values: { met: 0 },
@@ -78,23 +78,25 @@ describe("a fault on one contender's own link", () => {
   });
 
   it('has if that contender asked meanwhile', () => {
-    expect(verdict(cut(asks(turns(cut(told(), 'inject', 'proved')), 'c1', { 1: 'timeout' }), 'heal', 'healed'))).toBe('pass');
+    expect(verdict(cut(asks(turns(cut(newHistory(), 'inject', 'proved')), 'c1', { 1: 'timeout' }), 'heal', 'healed'))).toBe('pass');
   });
 
   it('has if its request was under way', () => {
-    const story = told();
+    const story = newHistory();
     story.invoke('c1', 'acquire');
     expect(verdict(cut(turns(cut(story, 'inject', 'proved')), 'heal', 'healed'))).toBe('pass');
   });
 
   it('has if it held the lock', () => {
-    expect(verdict(cut(asks(cut(inside(told(), 'c1'), 'inject', 'proved'), 'c2'), 'heal', 'healed').exitAndRelease('c1'))).toBe('pass');
+    expect(verdict(cut(asks(cut(inside(newHistory(), 'c1'), 'inject', 'proved'), 'c2'), 'heal', 'healed').exitAndRelease('c1'))).toBe(
+      'pass',
+    );
   });
 });
 
 describe('a fault that takes away the only server', () => {
   const one = new Servers('single', 1);
-  const { asks, fault, inside, killed, told, turns, verdict } = one;
+  const { asks, fault, inside, killed, newHistory, turns, verdict } = one;
 
   it('has tested the lock if somebody was refused when the server was back, while the holder was inside', () => {
     expect(verdict(asks(fault(killed(), ['proved', 'healed']), 'c2').exitAndRelease('c1'))).toBe('pass');
@@ -131,7 +133,7 @@ describe('a fault that takes away the only server', () => {
 
     it('kept somebody out has tested it, also where its holder came last of several, or after the fault had begun', () => {
       for (const before of ['c3', undefined]) {
-        const story = turns(told());
+        const story = turns(newHistory());
         if (before !== undefined) inside(story, before);
         fault(story, ['inject']);
         if (before !== undefined) story.exitAndRelease(before);
@@ -158,9 +160,9 @@ describe('a fault that takes away the only server', () => {
 });
 
 it('a fault meets no lock whose holder had died with its session', () => {
-  const { asks, inside, told, turns, judged } = new Servers('postgresql-single', 1);
+  const { asks, inside, newHistory, turns, judged } = new Servers('postgresql-single', 1);
   const story = turns(
-    asks(inside(told(null), 'c1'), 'c2')
+    asks(inside(newHistory(null), 'c1'), 'c2')
       .kill('c1')
       .death('c1'),
   );
@@ -169,8 +171,8 @@ it('a fault meets no lock whose holder had died with its session', () => {
 });
 
 it('a fault meets no lock without a lease that was seen to be gone', () => {
-  const { asks, inside, told, judged } = new Servers('postgresql-single', 1);
-  const story = asks(inside(told(null), 'c1'), 'c2')
+  const { asks, inside, newHistory, judged } = new Servers('postgresql-single', 1);
+  const story = asks(inside(newHistory(null), 'c1'), 'c2')
     .observed({ 'redis-1': 'c1' })
     .observed({ 'redis-1': null });
   expect(judged(story.fault('stop', 'inject').fault('stop', 'proved'))).toMatchObject({ verdict: 'inconclusive', values: { met: 0 } });
@@ -220,14 +222,14 @@ describe('a fault that takes away the primary', () => {
 });
 
 it('a fault that takes away the majority of members has tested nothing while the last one only tells what it knows', () => {
-  const { asks, fault, inside, told, turns, verdict } = new Servers('etcd', 3);
-  const story = fault(asks(inside(told(), 'c1'), 'c2', { 1: 'refused' }), ['inject', 'proved'], ['redis-1', 'redis-2']);
+  const { asks, fault, inside, newHistory, turns, verdict } = new Servers('etcd', 3);
+  const story = fault(asks(inside(newHistory(), 'c1'), 'c2', { 1: 'refused' }), ['inject', 'proved'], ['redis-1', 'redis-2']);
   const refused = asks(story, 'c2', { 1: 'timeout', 2: 'timeout', 3: 'refused' }).exitAndRelease('c1');
   expect(verdict(turns(fault(refused, ['healed'], ['redis-1', 'redis-2']), { 1: 'refused' }))).toBe('inconclusive');
 });
 
 describe('a fault on independent servers', () => {
-  const { asks, fault, inside, killed, told, turns, verdict } = new Servers('independent', 5);
+  const { asks, fault, inside, killed, newHistory, turns, verdict } = new Servers('independent', 5);
   const LOST = ['redis-1', 'redis-2', 'redis-3'];
 
   it('need only leave a majority: others can go on asking', () => {
@@ -247,7 +249,7 @@ describe('a fault on independent servers', () => {
   });
 
   it('has not where all had answered before it acted', () => {
-    const early = asks(fault(inside(told(), 'c1', 3, 4, 5), ['inject']), 'c2', {
+    const early = asks(fault(inside(newHistory(), 'c1', 3, 4, 5), ['inject']), 'c2', {
       1: 'granted',
       2: 'granted',
       3: 'refused',
@@ -258,29 +260,29 @@ describe('a fault on independent servers', () => {
   });
 
   it('has tested it where two refused, and those were free of which a program does not tell', () => {
-    const story = fault(asks(inside(told(), 'c1', 1, 2, 3), 'c2'), ['inject', 'proved'], ['redis-1']);
+    const story = fault(asks(inside(newHistory(), 'c1', 1, 2, 3), 'c2'), ['inject', 'proved'], ['redis-1']);
     expect(verdict(asks(story, 'c2', { 1: 'timeout', 2: 'refused', 3: 'refused' }).exitAndRelease('c1'))).toBe('pass');
   });
 
   it('has not where a program says that it was refused, and most were free', () => {
-    const story = fault(asks(inside(told(), 'c1', 1, 2, 3), 'c2'), ['inject', 'proved'], ['redis-3']);
+    const story = fault(asks(inside(newHistory(), 'c1', 1, 2, 3), 'c2'), ['inject', 'proved'], ['redis-3']);
     expect(verdict(asks(story, 'c2', { 1: 'refused', 2: 'refused' }).exitAndRelease('c1'))).toBe('inconclusive');
   });
 
   it('has tested a lock that asks nobody, and lets another in', () => {
-    const story = fault(told().acquireAndEnter('c1'), ['inject', 'proved']).acquireAndEnter('c2').exitAndRelease('c1');
+    const story = fault(newHistory().acquireAndEnter('c1'), ['inject', 'proved']).acquireAndEnter('c2').exitAndRelease('c1');
     expect(verdict(story)).toBe('pass');
   });
 
   it('has met whoever was inside, also when a broken lock had let others in and out meanwhile', () => {
-    const story = turns(inside(told(), 'c1'));
+    const story = turns(inside(newHistory(), 'c1'));
     expect(verdict(asks(fault(story, ['inject', 'proved'], ['redis-1']), 'c2').exitAndRelease('c1'))).toBe('pass');
   });
 
   describe('after which the holder, who had left, had its keys on some', () => {
     /** c1 left while all were cut off, and they are back with its keys, or some of them without. */
     const left = (...held: readonly number[]): HistoryBuilder =>
-      fault(fault(asks(inside(told(), 'c1', ...held), 'c2'), ['inject', 'proved']).exit('c1'), ['healed']);
+      fault(fault(asks(inside(newHistory(), 'c1', ...held), 'c2'), ['inject', 'proved']).exit('c1'), ['healed']);
 
     it('has tested the lock if a majority still refused, whatever those said that the holder never had', () => {
       expect(verdict(asks(left(3, 4, 5), 'c2', { 1: 'granted', 2: 'granted', 3: 'refused', 4: 'refused', 5: 'refused' }))).toBe('pass');

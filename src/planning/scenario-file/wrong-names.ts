@@ -59,10 +59,10 @@ const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFi
     return /\d$/.test(name) ? undefined : didYouMean(name, nodeWordsFor(nodes));
   };
   const named = selected.filter(([, text]) => namesIn(text).length > 0);
-  const vain = selected.filter(([, word]) => !isAvailable(word, nodes));
+  const unmatched = selected.filter(([, word]) => !isAvailable(word, nodes));
   return [
     ...unknownAmong(targets, named, (name) => noServer(name, hintFor(name))),
-    ...vain.map(([path, word]) => ({ path, message: `${quote(word)} matches no server ${there}` })),
+    ...unmatched.map(([path, word]) => ({ path, message: `${quote(word)} matches no server ${there}` })),
     ...unknownAmong(targets, valuesOf(story, 'to'), noServer),
     ...unknownAmong(all, keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'), noServer),
   ];
