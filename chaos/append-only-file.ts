@@ -59,8 +59,8 @@ export default [
         [
           { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 } },
           a,
-          // Redis postpones a write for one to two seconds.
-          { ...crash(29_000), landsWithin: 1_000 },
+          // Redis postpones a write for one to two seconds, and only until the slow fdatasync has ended.
+          { ...crash(29_000), landsWithin: 1_000, followsWithin: 5_000 },
           back,
           b,
         ],

@@ -52,8 +52,10 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly givesUp?: true;
   /** Waiting contenders have entries in a queue on the servers. */
   readonly queues?: true;
-  /** It sends WAIT, so that replicas have its key before it enters. */
+  /** It sends WAIT or WAITAOF, so that replicas have its key before it enters. */
   readonly waitsForReplicas?: true;
+  /** It sends WAITAOF, so that its key is on a disk before it enters. */
+  readonly waitsForDisk?: true;
   /** How many independent servers it uses, if it uses fewer than it is given. */
   readonly servers?: number;
   /** It uses exactly the key in LOCK_KEY, and no other. So it may run on external servers. */

@@ -37,16 +37,21 @@ it('lets held answers arrive after the lease, for locks that ask something befor
   expect(steps[0]).toMatchObject({ inject: { atMost: 33_000 } });
 });
 
-it('sets no time for a fault to land if the lock waits until its key is safe', () => {
+it.each([
+  ['single', {}, [1_000, 5_000]],
+  ['single', { waitsForReplicas: true }, [1_000, 5_000]],
+  ['single', { waitsForReplicas: true, waitsForDisk: true }, [undefined, undefined]],
+  ['sentinel', { waitsForReplicas: true }, [undefined, undefined]],
+] as const)('sets no time for a fault to land only if the lock waits until its key is safe: %s, %j', (on, seen, limits) => {
   const crash = {
     name: 'crash',
     when: { on: 'event', type: 'enter' },
     landsWithin: 1_000,
+    followsWithin: 5_000,
     inject: { kind: 'kill', nodes: 'all' },
   } as const;
-  const timeFor = (seen: Partial<LockTraits>) =>
-    forCustomLock({ ...story('queue'), steps: [crash] }, lock(seen), undefined, 'mine').steps[0]?.landsWithin;
-  expect([timeFor({}), timeFor({ waitsForReplicas: true })]).toEqual([1_000, undefined]);
+  const [step] = forCustomLock({ ...story('queue'), steps: [crash] }, { ...lock(seen), on }, undefined, 'mine').steps;
+  expect([step?.landsWithin, step?.followsWithin]).toEqual(limits);
 });
 
 describe('a lock that has no lease', () => {

@@ -80,8 +80,15 @@ const withRefusals = (story: Story): Story => {
   return { ...story, steps };
 };
 
-/** A lock that sends WAITAOF is granted only when its key is on the disk. That takes long, and it is how the lock survives a crash. */
-const withPatientFaults = (story: Story): Story => ({ ...story, steps: story.steps.map(({ landsWithin: _, ...step }) => step) });
+/** Whether the lock is granted only when its key would survive a crash. Without replicas, WAIT protects nothing. */
+const waitsUntilSafe = ({ on, traits }: CustomLock): boolean =>
+  traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication'));
+
+/** The wait may be long, and it is how such a lock survives the fault. */
+const withPatientFaults = (story: Story): Story => ({
+  ...story,
+  steps: story.steps.map(({ landsWithin: _, followsWithin: __, ...step }) => step),
+});
 
 /** A server of an unknown kind counts as restarted when it answers a knock, and may serve its clients only later. */
 const withTimeToGetReady = (story: Story): Story => {
@@ -115,7 +122,7 @@ type Adapter = (story: Story) => Story;
  * @throws UsageError if the lease is too short to be observed
  */
 export const forCustomLock = (story: Story, customLock: CustomLock, requested: Millis | undefined, name: string): Story => {
-  const { work, delay = 0, renews, ownTtl, serverNames = [], waitsForReplicas, extends: isExtendable } = customLock.traits;
+  const { work, delay = 0, renews, ownTtl, serverNames = [], extends: isExtendable } = customLock.traits;
   const lease = leaseOf(story, customLock, requested);
   const isSeen = can(customLock.on, 'protocol');
   const adapters: readonly (Adapter | false)[] = [
@@ -127,7 +134,7 @@ export const forCustomLock = (story: Story, customLock: CustomLock, requested: M
     work === undefined && !renews && !isExtended(story) && (isSeen || ownTtl !== null) && ((one) => withinLease(one, isSeen ? 0.9 : 0.45)),
     mayRenew(story, customLock) && ((one) => onceRenewed(name, one)),
     withRefusals,
-    waitsForReplicas === true && withPatientFaults,
+    waitsUntilSafe(customLock) && withPatientFaults,
     !isSeen && withTimeToGetReady,
     (one) => withTurns(one, serverNames),
   ];

@@ -183,6 +183,7 @@ const inspectSecondHold = async (
   const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience };
   const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
   await checkConfined(bed, name);
+  const waitsForDisk = await servers.hasWaitedFor('disk');
   return {
     ...reported,
     key,
@@ -190,7 +191,8 @@ const inspectSecondHold = async (
     ...(free.has(key) && !expires(free, key) && { staysWhenFree: true }),
     sameValue: keepsValue && (secondValue === undefined || secondValue === value),
     ...secondCopy,
-    ...((await servers.replicaWaits()) > 0 && { waitsForReplicas: true }),
+    ...((waitsForDisk || (await servers.hasWaitedFor('replicas'))) && { waitsForReplicas: true }),
+    ...(waitsForDisk && { waitsForDisk }),
     fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
     ...(isConfined && { confined: true }),
   };

@@ -3,7 +3,7 @@ import type { ObservedKey } from '../model/event.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { confineTo, refusedTo } from '../servers/redis/confined.ts';
 import { redisOf } from '../servers/redis/server.ts';
-import type { KeyEvent, KeyEvents, LockSession, Server } from '../servers/server.ts';
+import type { KeyEvent, KeyEvents, LockSession, Server, WaitTarget } from '../servers/server.ts';
 import type { LockEntries } from './shared-lock.ts';
 
 type StoredKey = Extract<ObservedKey, { readonly value: string }>;
@@ -23,8 +23,8 @@ export class ServerInspector implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
-  /** Waits for replicas before the lock was used. */
-  #earlierWaits = 0;
+  /** Waits before the lock was used. */
+  #earlierWaits = { replicas: 0, disk: 0 };
 
   /** `onlyKey`: the only key that a confined lock may access. */
   constructor(cluster: Cluster, onlyKey: string | undefined) {
@@ -41,7 +41,7 @@ export class ServerInspector implements AsyncDisposable {
       const events = await server.keyEvents?.();
       if (events) this.#keyEvents.set(name, events);
     }
-    this.#earlierWaits = await this.#countReplicaWaits();
+    this.#earlierWaits = { replicas: await this.#countWaits('replicas'), disk: await this.#countWaits('disk') };
   }
 
   async keys(): Promise<Keys> {
@@ -86,13 +86,13 @@ export class ServerInspector implements AsyncDisposable {
     return sessions[0] && { ...sessions[0], ...(renewals.length > 0 && { renewals: sum(renewals) }) };
   }
 
-  /** How often the lock has made a server wait for its replicas. */
-  async replicaWaits(): Promise<number> {
-    return (await this.#countReplicaWaits()) - this.#earlierWaits;
+  /** Whether the lock has made a server wait for its replicas, or for its disk. */
+  async hasWaitedFor(target: WaitTarget): Promise<boolean> {
+    return (await this.#countWaits(target)) > this.#earlierWaits[target];
   }
 
-  async #countReplicaWaits(): Promise<number> {
-    return sum(await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.replicaWaits?.() ?? 0)));
+  async #countWaits(target: WaitTarget): Promise<number> {
+    return sum(await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.waits?.(target) ?? 0)));
   }
 
   /** The keys and commands that were refused to a confined lock. */

@@ -39,6 +39,7 @@ const manners = z.object({
   givesUp: z.literal(true).optional(),
   queues: z.literal(true).optional(),
   waitsForReplicas: z.literal(true).optional(),
+  waitsForDisk: z.literal(true).optional(),
   servers: z.number().int().positive().optional(),
   confined: z.literal(true).optional(),
   work: z.number().nonnegative().optional(),

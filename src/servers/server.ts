@@ -84,8 +84,8 @@ export interface Server extends Connection {
   keys?(): Promise<readonly string[]>;
   /** Everything that it stores for locks, with values. Each element of a set, a hash or a queue is an entry of its own. */
   lockEntries?(): Promise<ReadonlyMap<string, string>>;
-  /** How often clients have waited for replicas (WAIT). */
-  replicaWaits?(): Promise<number>;
+  /** How often clients have waited until their writes were on its replicas (WAIT), or on a disk (WAITAOF). */
+  waits?(until: WaitTarget): Promise<number>;
   /** Records what happens to keys from now on. */
   keyEvents?(): Promise<KeyEvents>;
   /** The number of keys removed since it started, by reason. */
@@ -97,6 +97,8 @@ export interface Server extends Connection {
 /** `last byte`: a torn write. `last set`: everything from the last SET on. `everything`: all data. */
 export const LOSSES = ['last byte', 'last set', 'everything'] as const;
 export type DiskLoss = (typeof LOSSES)[number];
+
+export type WaitTarget = 'replicas' | 'disk';
 
 export interface LockSession {
   /** How long it lives without a sign of its owner. Undefined: until it is ended explicitly. */

@@ -155,6 +155,9 @@ const formOf = ({ fault, lock }: OpenForms) => {
         .describe(
           'The fault must land so many milliseconds after its event, or after the request that led to an enter. Otherwise the run proves nothing.',
         ),
+      followsWithin: millis
+        .optional()
+        .describe('The fault must land so many milliseconds after the previous fault began. Otherwise the run proves nothing.'),
       leftOut: z.string().optional().describe('The reason to leave the scenario out if the moment does not come.'),
       refusable: z.literal(true).optional().describe('If the lock refuses everybody, the story goes on without a holder.'),
       inject: fault.optional().describe('Breaks something.'),
@@ -177,6 +180,10 @@ const formOf = ({ fault, lock }: OpenForms) => {
     .refine(
       ({ landsWithin, inject, when }) => landsWithin === undefined || (inject !== undefined && when?.on === 'event'),
       'landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',
+    )
+    .refine(
+      ({ followsWithin, inject }) => followsWithin === undefined || inject !== undefined,
+      'followsWithin is for a step that injects a fault: it needs inject',
     )
     .meta({ id: 'step', oneOf: ACTIONS.map((action) => ({ required: [action] })) });
 

@@ -113,9 +113,13 @@ const detainInWords = ({ until, atMost }: Detain): string => {
 };
 
 export const stepInWords = (step: Step): string => {
-  const { name, when, atLatest, landsWithin, detain } = step;
+  const { name, when, atLatest, landsWithin, followsWithin, detain } = step;
   const moment = `${momentInWords(when)}${atLatest === undefined ? '' : `, or after ${timeInWords(atLatest)}`}`;
-  const action = `${actionInWords(step)}${landsWithin === undefined ? '' : `, within ${timeInWords(landsWithin)}`}`;
+  const action = [
+    actionInWords(step),
+    ...(landsWithin === undefined ? [] : [`within ${timeInWords(landsWithin)}`]),
+    ...(followsWithin === undefined ? [] : [`at most ${timeInWords(followsWithin)} after the previous fault began`]),
+  ].join(', ');
   return `${name}: ${moment}: ${action}${detain ? detainInWords(detain) : ''}`;
 };
 

@@ -20,6 +20,7 @@ import {
   type Replication,
   type Server,
   type ServerProcess,
+  type WaitTarget,
 } from '../server.ts';
 import { loseLastWrites } from './append-only-file.ts';
 import { RedisConnection } from './connection.ts';
@@ -120,9 +121,9 @@ export class RedisServer extends RedisConnection implements Server {
     return words.flatMap((field, index) => (index % 2 === 0 ? [[`${key} ${field}`, words[index + 1] ?? ''] as const] : []));
   }
 
-  async replicaWaits(): Promise<number> {
-    const calls = (await this.info('commandstats')).matchAll(/^cmdstat_wait(?:aof)?:calls=(\d+)/gm);
-    return [...calls].reduce((sum, [, count]) => sum + Number(count), 0);
+  async waits(until: WaitTarget): Promise<number> {
+    const calls = until === 'disk' ? /^cmdstat_waitaof:calls=(\d+)/m : /^cmdstat_wait:calls=(\d+)/m;
+    return Number(calls.exec(await this.info('commandstats'))?.[1] ?? 0);
   }
 
   keyEvents(): Promise<KeyEvents> {
