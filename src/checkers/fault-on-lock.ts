@@ -1,9 +1,8 @@
 /** Decides for one fault whether it hit a live lock, and whether another contender could then have overlapped with the holder. */
-import { type FaultSpan, LOSSES } from '../history/fault-spans.ts';
+import { type FaultSpan, LOSSES, ownersOfLinks } from '../history/fault-spans.ts';
 import type { Grant, Hold } from '../history/holds.ts';
 import type { Outcome } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
-import { isContenderName } from '../model/scenario.ts';
 import type { Nanos } from '../model/time.ts';
 import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
 
@@ -190,12 +189,6 @@ export class FaultOnLock {
     return [...new Set(this.#hitHolds.map(({ hold }) => hold.contender))];
   }
 }
-
-/** Empty unless the fault hits nothing but links of single contenders, such as `c1>redis-2`. */
-const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
-  const sources = targets.map((target) => target.slice(0, Math.max(0, target.indexOf('>'))));
-  return sources.every(isContenderName) ? [...new Set(sources)] : [];
-};
 
 /** Whether the node refused an attempt because of this holder's key. Without recorded answers, the key may be on any node. */
 const isRefusedFor = ({ grant }: Hold, node: string, at: Nanos): boolean =>

@@ -3,7 +3,7 @@
  * another copy's work if that had been free. So there was contention if two copies held the same key in turn, or if one took new work during another's
  * hold.
  */
-import { type FaultSpan, FaultSpans } from '../history/fault-spans.ts';
+import { type FaultSpan, FaultSpans, ownersOfLinks } from '../history/fault-spans.ts';
 import type { Hold } from '../history/holds.ts';
 import { SharedKeys } from '../history/shared-keys.ts';
 import type { Begin, EventOf } from '../model/event.ts';
@@ -24,6 +24,8 @@ interface RequiredFault {
   readonly names: Set<string>;
   /** Another copy took new work before one of these had left. */
   tested: boolean;
+  /** The contenders whose own links the fault hit, if none of their programs was started while it acted. */
+  unstarted: readonly string[];
 }
 
 export class WorkCoverage implements Checker {
@@ -34,6 +36,8 @@ export class WorkCoverage implements Checker {
   readonly #faults: RequiredFault[] = [];
   /** When each copy last took new work. */
   readonly #newWorkAt = new Map<string, Nanos>();
+  /** Contenders that wait at their gate, before the start of their program. */
+  readonly #unstarted = new Set<string>();
   readonly #keys = new Set<string>();
   readonly #sharedKeys = new SharedKeys();
   #holds = 0;
@@ -54,7 +58,16 @@ export class WorkCoverage implements Checker {
     },
     closed: (hold) => this.#closed(hold),
     fault: (event, line) => this.#fault(event, line),
+    gate: ({ writer, state, at }) => {
+      if (state === 'waiting') this.#unstarted.add(writer);
+      else this.#started(writer, at);
+    },
   };
+
+  #started(contender: string, at: Nanos): void {
+    this.#unstarted.delete(contender);
+    for (const required of this.#faults) if (at < required.fault.healAt && required.unstarted.includes(contender)) required.unstarted = [];
+  }
 
   /** Only an `exit` proves that a program had worked until then. */
   #closed({ contender, enterAt, endAt, end }: Hold): void {
@@ -74,8 +87,10 @@ export class WorkCoverage implements Checker {
 
   #fault(event: EventOf<'fault'>, line: number): void {
     const fault = this.#spans.see(event, line);
-    if (fault && event.phase === 'inject' && mustMeet(this.#begin.coverage, event.step))
-      this.#faults.push({ fault, names: new Set(), tested: false });
+    if (!fault || event.phase !== 'inject' || !mustMeet(this.#begin.coverage, event.step)) return;
+    const owners = ownersOfLinks(fault);
+    const unstarted = owners.every((owner) => this.#unstarted.has(owner)) ? owners : [];
+    this.#faults.push({ fault, names: new Set(), tested: false, unstarted });
   }
 
   #missing(): string[] {
@@ -84,7 +99,8 @@ export class WorkCoverage implements Checker {
       return ['Only one copy was at work at a time, and no two had the same lock, so nothing was tested.'];
     const injected = this.#faults.map(({ fault }) => fault.step);
     return [
-      ...this.#faults.flatMap(({ fault, names, tested }) => {
+      ...this.#faults.flatMap(({ fault, names, tested, unstarted }) => {
+        if (unstarted.length > 0) return [`"${fault.words}" met nobody at work: ${list(unstarted)} had not been let in yet.`];
         if (names.size === 0) return [`"${fault.words}" met nobody at work.`];
         if (tested || !Number.isFinite(fault.provedAt)) return [];
         return [`After "${fault.words}" nobody else took new work before ${list([...names].slice(0, 3))} had left: is the work too short?`];
@@ -108,7 +124,7 @@ export class WorkCoverage implements Checker {
         attempts: null,
         contended: this.#contended,
         faults: this.#faults.length,
-        met: this.#faults.filter(({ names }) => names.size > 0).length,
+        met: this.#faults.filter(({ names, unstarted }) => names.size > 0 && unstarted.length === 0).length,
         injected: this.#faults.length,
       },
       findings: missing.map(finding),

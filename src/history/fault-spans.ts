@@ -1,5 +1,6 @@
 /** Joins the lines about a fault's phases (inject, proved, heal, healed) into one span of time. */
 import type { EventOf } from '../model/event.ts';
+import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -32,6 +33,15 @@ export interface FaultSpan {
   /** The history says whether it was proved. */
   judged: boolean;
 }
+
+/** The start of a link such as `c1>redis-2`. Any other target is returned as it is. */
+export const sourceOf = (target: string): string => target.split('>')[0] ?? target;
+
+/** Empty unless the fault hits nothing but links of single contenders. */
+export const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
+  const areOwnLinks = targets.every((target) => target.includes('>') && isContenderName(sourceOf(target)));
+  return areOwnLinks ? [...new Set(targets.map(sourceOf))] : [];
+};
 
 export class FaultSpans {
   /** In the order in which they began. */

@@ -1,6 +1,6 @@
 /** Separates the violations that a fault caused from those that the lock would also show without one. */
 import type { Handlers } from '../checkers/checker.ts';
-import type { FaultSpan } from '../history/fault-spans.ts';
+import { type FaultSpan, sourceOf } from '../history/fault-spans.ts';
 import type { Hold } from '../history/holds.ts';
 import { isContenderName } from '../model/scenario.ts';
 import type { Nanos } from '../model/time.ts';
@@ -95,7 +95,4 @@ const attemptedAt = ({ grant, lateSince, enterAt }: Hold): Nanos => grant?.start
 
 /** Whether the fault concerns this contender, its links or a server. Faults of other contenders do not delay this one. */
 const concerns = ({ targets }: FaultSpan, contender: string): boolean =>
-  targets.some((target) => {
-    const [who = ''] = target.split('>');
-    return who === contender || !isContenderName(who);
-  });
+  targets.map(sourceOf).some((who) => who === contender || !isContenderName(who));

@@ -33,6 +33,22 @@ describe('programs with work of their own', () => {
     expect(await judged(tooShort)).toMatchObject({ verdict: 'inconclusive', doubts: [expect.stringContaining('is the work too short?')] });
   });
 
+  it.each([
+    ['before', 'holds'],
+    ['during', 'holds'],
+    ['after', 'inconclusive'],
+  ])('are tested by a fault on the link of a copy only if that has started: %s it', async (start, verdict) => {
+    const cut = { fault: 'cut', targets: ['c3>redis-1'] };
+    const story = enters(working(true).line('c3', { type: 'gate', gate: 'acquire', state: 'waiting' }), 'c1/1', 'a');
+    const startsIf = (now: string): HistoryBuilder =>
+      now === start ? story.wait(10).line('c3', { type: 'gate', gate: 'acquire', state: 'passed' }) : story;
+    startsIf('before').fault('cut', 'inject', cut).fault('cut', 'proved', cut);
+    enters(startsIf('during'), 'c2/2', 'b').fault('cut', 'heal', cut).fault('cut', 'healed', cut);
+    leaves(leaves(startsIf('after'), 'c1/1', 'a'), 'c2/2', 'b');
+    const doubts = verdict === 'holds' ? [] : [expect.stringContaining('met nobody at work: c3 had not been let in yet')];
+    expect(await judged(story)).toMatchObject({ verdict, doubts });
+  });
+
   it('prove nothing by work that comes back: who took that may not have got to what another still has', async () => {
     const had = leaves(leaves(enters(enters(working(true), 'c2/1', 'b'), 'c3/1', 'old'), 'c3/1', 'old'), 'c2/1', 'b');
     const hit = enters(had, 'c1/2', 'a').fault('kill', 'inject').fault('kill', 'proved');
