@@ -10,17 +10,20 @@ import { expectProof } from '../faults/expect-proof.fixture.ts';
 import type { FaultContext } from '../faults/fault.ts';
 import { Tail } from '../history/tail.ts';
 import { HistoryWriter } from '../history/writer.ts';
+import { until } from '../model/deadline.ts';
 import type { FaultSpec } from '../model/scenario.ts';
 import { clockFrom, newOrigin } from '../model/time.ts';
 import { Watch } from '../nemesis/watch.ts';
 import { withCluster } from '../servers/cluster.fixture.ts';
 import { Contenders } from './contenders.ts';
+import { assignCustomLock } from './environment.ts';
 
 /** Who is killed while it holds keeps its next life out for one ttl. */
 const WORKLOAD = { contenders: 1, ttl: 500, hold: [5, 10], think: [1, 2], retry: [1, 2] } as const;
+const WORK_TRAITS = { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false, work: 100 };
 
-/** One contender at work on one Redis. */
-const withContender = (use: (field: FaultContext, contenders: Contenders) => Promise<void>): Promise<void> =>
+/** One contender at work on one Redis. `script`: a program with work of its own, in place of the built-in lock. */
+const withContender = (use: (field: FaultContext, contenders: Contenders) => Promise<void>, script?: string): Promise<void> =>
   withCluster('local', { topologies: ['single'], apart: [] }, async (cluster) => {
     const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
     const [history, origin] = [join(folder, 'history.jsonl'), newOrigin()];
@@ -38,7 +41,15 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
         logs: folder,
         clockSteps: true,
         onWrite: () => watch.look(),
+        mayEnd: () => true,
       });
+      const customLock =
+        script !== undefined &&
+        assignCustomLock({ source: { kind: 'program', command: ['sh', '-c', script] }, on: 'single', traits: WORK_TRAITS }, cluster, {
+          environment: {},
+          workLog: join(folder, 'work.jsonl'),
+          lockName: 'orders',
+        });
       contenders.launch('c1');
       await contenders.assign(
         (name, incarnation) => ({
@@ -56,13 +67,14 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
           waits: false,
           servers: cluster.serversFor(name),
           ledger: cluster.ledger,
+          ...(customLock && { customLock }),
         }),
         signal,
       );
       contenders.go();
       const next: FaultContext['next'] = (wanted, limit) => watch.next(wanted, limit, signal);
       // It measures its pauses only once it has read `go`.
-      await next((event) => event.type === 'exit', 30_000);
+      if (!customLock) await next((event) => event.type === 'exit', 30_000);
       await use(
         { cluster, contenders, clock, random: () => 0, signal, holder: 'c1', votesOf: () => [], activeEffects: new ActiveEffects(), next },
         contenders,
@@ -89,6 +101,21 @@ it('stop-contender: every process of the group, and not where it goes on', async
     await field.next((event) => event.type === 'exit', 5_000); // it works again
   });
 });
+
+it('stop-contender: also the next incarnation, where the program had just ended', () =>
+  withContender(async (field, contenders) => {
+    // Until this process yields, it cannot hear of the end.
+    while (contenders.states('c1').length > 0);
+    contenders.stop('c1');
+    await field.next((event) => event.type === 'death', 30_000);
+    const states = await until(30_000, 'c1 being stopped', async () => {
+      const now = contenders.states('c1');
+      return now.includes('T') ? now : undefined;
+    });
+    expect(states).toEqual(['T']);
+    contenders.resume('c1');
+    await field.next((event) => event.type === 'started' && event.incarnation === 2, 30_000);
+  }, 'sleep 1'));
 
 it('kill-contender: gone, and back as its next incarnation; not where somebody starts it again', async () => {
   await withContender(async (field) => {

@@ -64,6 +64,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #isAcquireGateClosed = new Map<string, boolean>();
   /** Closed exit gates, and how long each keeps a holder at most. */
   readonly #closedExitGates = new Map<string, Millis | undefined>();
+  /** Contenders that a fault has stopped. */
+  readonly #stopped = new Set<string>();
   #recovering = false;
   #finishing = false;
 
@@ -103,6 +105,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (this.#finishing) return true;
     if (incarnation >= MOST_STARTS || !this.#options.mayEnd?.(asking)) return false;
     this.restart(name).catch(() => {}); // its error stands in the history
+    // Its program had ended just before the stop, and the fault still lasts.
+    if (this.#stopped.has(name)) this.stop(name);
     return true;
   }
 
@@ -195,16 +199,19 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   stop(name: string): void {
+    this.#stopped.add(name);
     this.#living(name)?.signal('SIGSTOP');
   }
 
   resume(name: string): void {
+    this.#stopped.delete(name);
     this.#living(name)?.signal('SIGCONT');
   }
 
   async kill(name: string, reason: string): Promise<void> {
     const member = this.#living(name);
     if (!member) return;
+    this.#stopped.delete(name);
     // After the kill, nobody could say any more whether its program was in the critical section.
     const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
     if (this.#options.isCustomLock) await within(LOOK_LIMIT, `${name} looking after its program`, holdRecorded()).catch(() => {});
