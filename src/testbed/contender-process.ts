@@ -236,6 +236,7 @@ type StartOptions = Pick<ContenderProcessOptions, 'project' | 'log' | 'environme
 const start = ({ project, log, environment, controls }: StartOptions): ChildProcess => {
   const { file, options } = programOf('src/contender/main');
   const clockSteps = ['--import', pathToFileURL(programOf('src/contender/clock-steps').file).href];
+  const { PATH, NODE_PATH } = process.env;
   const output = openSync(log, 'a');
   try {
     // A group of its own: a terminal's Ctrl-C is for the conductor, and a stop or kill is for the whole group.
@@ -243,7 +244,8 @@ const start = ({ project, log, environment, controls }: StartOptions): ChildProc
       execArgv: controls === undefined ? [...options] : [...options, ...clockSteps],
       detached: true,
       stdio: ['ignore', output, output, 'ipc'],
-      env: { PATH: process.env['PATH'], ...environment, ...(controls !== undefined && controlsFileVariable(controls)) },
+      // Node reads NODE_PATH only at its start, and the user's module may need it.
+      env: { PATH, NODE_PATH, ...environment, ...(controls !== undefined && controlsFileVariable(controls)) },
     });
   } finally {
     closeSync(output);

@@ -141,6 +141,20 @@ it('a program that ignores SIGTERM, and leaves child processes behind', async ()
   expectRuns(JSON.parse(stdout).runs, [{ verdict: 'holds', exitCode: 0 }]);
 });
 
+it('a module whose client is found by NODE_PATH', async () => {
+  const module = `const { Redis } = require('ioredis');
+module.exports = ({ url, contender }) => {
+  const redis = new Redis(url);
+  return { acquire: (key) => redis.set(key, contender, 'PX', 60000, 'NX').then((ok) => ok && key), release: (key) => redis.del(key) };
+};`;
+  const NODE_PATH = new URL('../../../node_modules', import.meta.url).pathname;
+  const words = ['run', 'baseline', '--lock', './lock.cjs', '--on', 'single', '--infra', 'local', '--json'];
+  using command = new RunningCommand(words, { NODE_PATH }, { 'lock.cjs': module });
+  const { stdout, stderr } = await command.finished;
+  if (stdout === '') throw new Error(stderr);
+  expectRuns(JSON.parse(stdout).runs, [{ verdict: 'holds' }]);
+});
+
 it.each([
   ['no such program', ['--on', 'single', '--', 'no-such-program'], /no-such-program: there is no such program/],
   ['no --on', ['--', 'sh'], /which servers is this lock for\? --on single, or --on sentinel, or --on independent/],
