@@ -27,6 +27,18 @@ it('takes files beside all', async () => {
   ]);
 });
 
+it('lists the mistakes of all files and names at once', async () => {
+  writeFileSync('one.yaml', 'name: one\nstories: { single: { expect: hold } }\n');
+  writeFileSync('two.yaml', 'nme: two\nstories: { single: { expect: hold } }\n');
+  await expect(chosen({ scenario: ['one.yaml', 'baseline', 'failovr', 'two.yaml'] })).rejects.toMatchObject({
+    exitCode: 64,
+    sentence: '3 of the scenarios cannot be run:',
+    choices: [/^one.yaml:2:/, /Did you mean failover/, /^two.yaml: 2 mistakes/, /^ {2}two.yaml:1:/, /^ {2}two.yaml:2:/].map((line) =>
+      expect.stringMatching(line),
+    ),
+  });
+});
+
 it.each([
   [{ skip: ['failovr'] }, 'no scenario is called "failovr". Did you mean failover? `redlock-chaos list` lists them all.'],
   [

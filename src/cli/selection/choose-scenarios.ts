@@ -32,6 +32,16 @@ export const chooseScenarios = async (
   return { scenarios, all, wrongNames };
 };
 
+/** @throws one error that lists the mistakes of all names and files, if there are any */
+const throwTogether = (errors: readonly unknown[]): void => {
+  const mistakes = errors.filter((error) => error instanceof UsageError);
+  for (const error of errors) if (errors.length === 1 || !(error instanceof UsageError)) throw error;
+  if (mistakes.length === 0) return;
+  throw new UsageError(`${mistakes.length} of the scenarios cannot be run:`, {
+    choices: mistakes.flatMap(({ sentence, choices }) => [sentence, ...choices.map((choice) => `  ${choice}`)]),
+  });
+};
+
 /** Names of the catalogue, `all` of it, and files of the user's own. */
 const findScenarios = async (
   names: readonly string[],
@@ -46,7 +56,9 @@ const findScenarios = async (
     if (file.wrongNames) for (const scenario of file.scenarios) wrongNames.set(scenario, file.wrongNames);
     return file.scenarios;
   };
-  const found = (await Promise.all(names.map(find))).flat();
+  const results = await Promise.allSettled(names.map(find));
+  throwTogether(results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : [])));
+  const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
   // `all,failover` runs failover once.
   return { scenarios: names.includes(ALL) ? [...new Set(found)] : found, wrongNames };
 };
