@@ -28,7 +28,7 @@ export const bandwidth = defineFault({
   kind: 'bandwidth',
   sentence: "Limit contenders' links to nodes to so many kilobytes a second.",
   parameters,
-  needs: (spec) => ({ ...linkNeeds(spec), abilities: ['redis'] }),
+  needs: (spec) => ({ ...linkNeeds(spec), keyServers: true, abilities: ['redis'] }),
   aim: ({ rate, ...spec }, context) =>
     aimAtLinks(context, spec, `limit to ${rate} KB/s (${spec.direction})`, async ({ link, node, probe, floor }) => {
       const { clock } = context;

@@ -22,7 +22,7 @@ export const cutReplication = defineFault({
   kind: 'cut-replication',
   sentence: 'Black-hole the bytes from the primary to its replicas, or both ways; sentinels and clients go on.',
   parameters,
-  needs: ({ to = [] }) => ({ nodesWithOwnLinks: to, abilities: ['replication'] }),
+  needs: ({ to = [] }) => ({ nodesWithOwnLinks: to, keyServers: true, abilities: ['replication'] }),
   async aim({ direction, to }, context) {
     const { cluster } = context;
     const primary = await findPrimary(context);

@@ -13,7 +13,7 @@ export const cutSentinels = defineFault({
   kind: 'cut-sentinels',
   sentence: "Black-hole sentinels' links to nodes, both ways; clients and replicas go on.",
   parameters,
-  needs: () => ({ abilities: ['sentinels'] }),
+  needs: () => ({ keyServers: true, abilities: ['sentinels'] }),
   aim: ({ nodes }, context) =>
     aimAtNodes(
       context,

@@ -71,6 +71,8 @@ export interface FaultNeeds {
   readonly outages: boolean;
   /** Servers whose processes we may end, stop or slow: those that we started. */
   readonly processes: boolean;
+  /** It works only on servers that store keys, so not on sentinels. */
+  readonly keyServers: boolean;
   /** What the servers must be able to do. */
   readonly abilities: readonly Ability[];
   /** Servers run with native/preload.c. */
@@ -86,6 +88,7 @@ const NO_NEEDS: FaultNeeds = {
   contenders: [],
   outages: false,
   processes: false,
+  keyServers: false,
   abilities: [],
   processControls: false,
   contenderClocks: false,

@@ -27,7 +27,7 @@ export const isolate = defineFault({
   sentence: 'Cut all links of nodes, both ways: contenders, sentinels, replicas, and their own to others where they are named.',
   parameters,
   // A node that is named gets links of its own.
-  needs: ({ nodes }) => ({ nodesWithOwnLinks: namesIn(nodes), outages: true, abilities: ['server-links'] }),
+  needs: ({ nodes }) => ({ nodesWithOwnLinks: namesIn(nodes), outages: true, keyServers: true, abilities: ['server-links'] }),
   aim: ({ nodes }, context) =>
     aimAtNodes(
       context,

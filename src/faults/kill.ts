@@ -104,7 +104,11 @@ export const kill = defineFault({
   sentence:
     'End nodes (SIGKILL, or asked to stop); they start again when healed, empty unless they persist, and then without what `lose` takes.',
   parameters,
-  needs: ({ lose }) => ({ processes: true, abilities: lose === undefined ? [] : [lose === 'everything' ? 'erasure' : 'redis'] }),
+  needs: ({ lose }) => ({
+    processes: true,
+    keyServers: lose !== undefined,
+    abilities: lose === undefined ? [] : [lose === 'everything' ? 'erasure' : 'redis'],
+  }),
   async aim({ nodes, how, lose }, context) {
     const fault = await aimAtNodes(
       context,

@@ -75,7 +75,7 @@ export const slowDisk = defineFault({
   kind: 'slow-disk',
   sentence: 'Make the fdatasync of nodes slow.',
   parameters,
-  needs: () => ({ processControls: true, abilities: ['redis'] }),
+  needs: () => ({ keyServers: true, processControls: true, abilities: ['redis'] }),
   aim: ({ nodes, delay }, context) =>
     aimAtNodes(
       context,

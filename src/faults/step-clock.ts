@@ -40,7 +40,7 @@ export const stepClock = defineFault({
   kind: 'step-clock',
   sentence: "Step nodes' wall clocks forward or back, live, and nobody else's.",
   parameters,
-  needs: () => ({ processControls: true }),
+  needs: () => ({ keyServers: true, processControls: true }),
   aim: ({ nodes, by }, context) =>
     aimAtNodes(
       context,

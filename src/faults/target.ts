@@ -91,8 +91,8 @@ export const selector = z.union([z.string(), z.array(z.string()).min(1)]).meta({
   examples: [...Object.keys(WORDS), 'votes of c1'],
 });
 
-/** Finds a running or a planned node by its name. Faults never act on the ledger. @throws UsageError if there is no such node */
-const nodeNamed = <N extends Pick<Node, 'name' | 'role'>>(name: string, nodes: Iterable<N>): N => {
+/** Finds a node by its name. Faults never act on the ledger. @throws UsageError if there is no such node */
+const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
   const known = [...nodes].filter(({ role }) => role !== 'ledger');
   const node = known.find((one) => one.name === name);
   if (node) return node;
@@ -119,18 +119,6 @@ export const isAvailable = (word: string, nodes: readonly Pick<Node, 'role'>[]):
 
 export const nodeWordsFor = (nodes: readonly Pick<Node, 'role'>[]): string[] =>
   Object.keys(WORDS).filter((word) => isAvailable(word, nodes));
-
-/** @throws UsageError for a name or a word that none of these nodes can match */
-export const checkNodeSelector = (wanted: NodeSelector, nodes: readonly Pick<Node, 'name' | 'role'>[]): void => {
-  for (const name of namesIn(wanted)) nodeNamed(name, nodes);
-  const keeping = nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role));
-  for (const word of [wanted].flat()) {
-    if (isAvailable(word, nodes)) continue;
-    throw new UsageError(`a step names "${word}", which this topology does not have`, {
-      hint: `It has: ${keeping.map(({ name }) => name).join(', ')}.`,
-    });
-  }
-};
 
 const findEach = async (context: FaultContext, wanted: string): Promise<readonly Node[]> => {
   // The user may have a service called `primary`.

@@ -79,7 +79,7 @@ export const throttle = defineFault({
   kind: 'throttle',
   sentence: 'Leave nodes a share of one CPU.',
   parameters,
-  needs: () => ({ processes: true, throttleCounts: true }),
+  needs: () => ({ processes: true, keyServers: true, throttleCounts: true }),
   aim: ({ nodes, share }, context) =>
     aimAtNodes(
       context,

@@ -1,11 +1,10 @@
 /** The servers that a run needs from the compose file, and a check that its story names only these. */
-import { checkNodeSelector } from '../faults/target.ts';
 import type { ComposeFile } from '../infra/compose/file.ts';
 import { type ClusterRequirements, planCluster } from '../infra/compose/plan-cluster.ts';
 import { UsageError } from '../model/errors.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../model/topology.ts';
 import type { RunPlan } from './plan-run.ts';
-import { nodesNamedIn } from './story-demands.ts';
+import { wrongServers } from './scenario-file/wrong-names.ts';
 
 /** Links to external servers replace those to independent Redis. */
 export const serversToPlan = (topology: TopologyKind): TopologyKind => (topology === 'other' ? 'independent' : topology);
@@ -19,7 +18,7 @@ export const clusterRequirements = ({ topology, story, needs }: RunPlan): Cluste
   processControls: needs.processControls,
 });
 
-/** @throws UsageError if the compose file lacks a role, or a step names a server that does not exist */
+/** @throws UsageError if the compose file lacks a role, or a step names a server that does not exist or does not fit its fault */
 export const checkNodes = (plan: RunPlan, compose: ComposeFile): void => {
   // The user's own servers are in no file.
   if (plan.topology === 'other') return;
@@ -27,5 +26,8 @@ export const checkNodes = (plan: RunPlan, compose: ComposeFile): void => {
   const { roles, words } = ARRANGEMENTS[plan.topology];
   const missing = roles.find((wanted) => !nodes.some(({ role }) => role === wanted));
   if (missing !== undefined) throw new UsageError(`${compose.path} has no server with the role ${missing}, which ${words} needs`);
-  checkNodeSelector(nodesNamedIn(plan.story), nodes);
+  // Random faults have become steps.
+  const { random: _, ...story } = plan.story;
+  const [mistake] = wrongServers(plan.topology, story, compose);
+  if (mistake) throw new UsageError(`${plan.scenario.name}: ${mistake.message}`);
 };

@@ -27,7 +27,7 @@ const scenarioOf = (more: Partial<Story>, whole: Partial<Scenario> = {}): Scenar
 const inject = (fault: { kind: string; [name: string]: unknown }): Step => ({ name: fault.kind, when: { on: 'previous' }, inject: fault });
 
 describe('planRun', () => {
-  it('takes the lease that was asked for, unless a lock that somebody customLock has one of its own', () => {
+  it('takes the lease that was asked for, unless a custom lock has one of its own', () => {
     const leaseWith = (own: { ownTtl?: number }): number => {
       const traits = { word: 'enter', extends: false, key: 'orders', sameValue: false, fenced: false, ...own };
       const lock = customLockDefinition({ source: { kind: 'program', command: ['worker'] }, on: 'independent', traits });

@@ -111,6 +111,11 @@ describe('a scenario file', () => {
       YAML.replace('locks: [redlock]', 'locks: [redlok]'),
       /mine\.yaml:\d+:9: locks: no lock is called "redlok"\. Did you mean redlock/,
     ],
+    [
+      'mine.yaml',
+      'name: mine\nstories: { sentinel: { expect: holds, steps: [inject: { kind: step-clock, nodes: sentinel-1, by: 5000 }] } }',
+      /mine\.yaml:2:\d+: nodes: "sentinel-1": step-clock needs a server that stores keys/,
+    ],
     ['mine.ts', 'export const scenario = 1;', /mine\.ts: holds no scenario/],
     ['mine.ts', 'syntax error here', /mine\.ts: /],
     ['mine.txt', 'x', /no scenario is called "mine\.txt"/],

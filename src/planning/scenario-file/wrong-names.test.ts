@@ -18,6 +18,24 @@ it('checks only the kinds of names that it knows', () => {
   expect(wrong({ compose: KNOWN.compose })).toEqual(['stories.single.random.faults.0.nodes']);
 });
 
+it.each([
+  [{ kind: 'isolate', nodes: 'sentinel-1' }, ['nodes']],
+  [{ kind: 'cut-sentinels', nodes: 'sentinels' }, ['nodes']],
+  [{ kind: 'cut-replication', to: ['redis-7', 'sentinel-1'] }, ['to.1']],
+  [{ kind: 'slow-disk', nodes: ['primary', 'sentinel-2'], delay: 500 }, ['nodes.1']],
+  [{ kind: 'step-clock', nodes: 'sentinel-1', by: 5_000 }, ['nodes']],
+  [{ kind: 'throttle', nodes: 'sentinel-1', share: 0.1 }, ['nodes']],
+  [{ kind: 'bandwidth', nodes: 'sentinel-1', rate: 10 }, ['nodes']],
+  [{ kind: 'kill', nodes: 'sentinel-1', lose: 'everything' }, ['nodes']],
+  [{ kind: 'kill', nodes: 'sentinel-1' }, []],
+  [{ kind: 'latency', nodes: 'sentinels', latency: 100 }, []],
+  [{ kind: 'isolat', nodes: 'sentinel-1' }, []],
+])('finds a sentinel where the fault needs a server with keys: %j', (inject, paths) => {
+  const mistakes = wrongNamesIn({ stories: { sentinel: { steps: [{ inject }] } } }, KNOWN);
+  expect(mistakes.map(({ path }) => path.join('.'))).toEqual(paths.map((path) => `stories.sentinel.steps.0.inject.${path}`));
+  for (const { message } of mistakes) expect(message).toContain('needs a server that stores keys');
+});
+
 it('knows the words of `inTurn` only with it', () => {
   const steps = [{ inject: { kind: 'kill', nodes: 'this server' } }];
   expect(wrongNamesIn({ stories: { etcd: { steps, inTurn: true } } }, KNOWN)).toEqual([]);

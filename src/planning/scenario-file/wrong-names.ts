@@ -1,7 +1,10 @@
-/** Finds names of locks and servers that do not exist. The scenario may have other mistakes, so nothing is known of its form. */
+/** Finds names of locks and servers that do not exist, or do not fit their fault. The scenario may have other mistakes, so nothing is known of its form. */
+import { checkFault } from '../../faults/catalogue.ts';
 import { isAvailable, namesIn, nodeWordsFor } from '../../faults/target.ts';
 import type { ComposeFile } from '../../infra/compose/file.ts';
 import { servicesFor } from '../../infra/compose/plan-cluster.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { FaultSpec } from '../../model/scenario.ts';
 import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
@@ -16,7 +19,7 @@ export interface KnownNames {
 
 type Named = ReturnType<typeof textsIn>;
 
-const at = (value: unknown, key: string): unknown => (isRecord(value) ? value[key] : undefined);
+const at = (value: unknown, key: PropertyKey): unknown => entriesOf(value).find(([name]) => name === key)?.[1];
 const keysOf = (value: unknown, ...path: readonly string[]): Named =>
   Object.keys(isRecord(value) ? value : {}).map((key) => [[...path, key], key]);
 const unknownAmong = (known: readonly string[], named: Named, describe: (name: string) => string): Mistake[] =>
@@ -40,7 +43,31 @@ const valuesOf = (story: unknown, key: string): Named =>
     .flatMap((part) => textsIn(at(story, part), [part]))
     .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
 
-const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): Mistake[] => {
+/** False for a fault with mistakes of form. These are reported elsewhere. */
+const needsKeyServers = (fault: unknown): fault is FaultSpec => {
+  try {
+    return isRecord(fault) && checkFault(fault as FaultSpec).needs.keyServers;
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
+};
+
+/** `sentinels`: their names, and the word for all of them. */
+const misplacedSentinels = (story: unknown, sentinels: readonly string[]): Mistake[] =>
+  [...valuesOf(story, 'nodes'), ...valuesOf(story, 'to')].flatMap(([path, name]) => {
+    const fault = path
+      .slice(
+        0,
+        path.findLastIndex((key) => typeof key === 'string'),
+      )
+      .reduce(at, story);
+    if (!sentinels.includes(name) || !needsKeyServers(fault)) return [];
+    const words = fault['lose'] === undefined ? fault.kind : `${fault.kind} with \`lose\``;
+    return [{ path, message: `${quote(name)}: ${words} needs a server that stores keys. A sentinel can be paused or killed` }];
+  });
+
+export const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): Mistake[] => {
   const independent = at(at(story, 'servers'), 'independent');
   const services = servicesFor(compose, { topologies: [topology], ...(typeof independent === 'number' && { servers: { independent } }) });
   const nodes = services.map(([name, { labels }]) => ({ name, role: labels['redlock-chaos.role'] as NodeRole }));
@@ -60,7 +87,9 @@ const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFi
   };
   const named = selected.filter(([, text]) => namesIn(text).length > 0);
   const unmatched = selected.filter(([, word]) => !isAvailable(word, nodes));
+  const sentinels = nodes.filter(({ role }) => role === 'sentinel').map(({ name }) => name);
   return [
+    ...(sentinels.length > 0 ? misplacedSentinels(story, [...sentinels, 'sentinels']) : []),
     ...unknownAmong(targets, named, (name) => noServer(name, hintFor(name))),
     ...unmatched.map(([path, word]) => ({ path, message: `${quote(word)} matches no server ${there}` })),
     ...unknownAmong(targets, valuesOf(story, 'to'), noServer),
