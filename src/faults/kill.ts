@@ -7,7 +7,7 @@ import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import { type DiskLoss, LOSSES, type ServerProcess } from '../servers/server.ts';
 import { type AimedFault, defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
-import { aimAtNodes } from './node-fault.ts';
+import { aimAtNodes, mustPersist } from './node-fault.ts';
 import { closeLink } from './refuse.ts';
 import { selector } from './target.ts';
 
@@ -53,6 +53,7 @@ const awaitRestart = async ({ name, server }: Node, runtime: Runtime): Promise<v
 const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefined, context: FaultContext): Promise<FaultActions> => {
   const { runtime } = context.cluster;
   if (lose && !node.server.loseData) throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
+  if (lose) await mustPersist(node, 'kill with `lose`');
   const before = await node.server.process();
   const mustBeEmpty = await isVolatile(node);
   let after: ServerProcess = before;

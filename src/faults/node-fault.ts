@@ -1,5 +1,5 @@
 /** What all faults on nodes share: how they find their targets, which must run. */
-import { InfrastructureError } from '../model/errors.ts';
+import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
 import type { NodeSelector } from '../model/scenario.ts';
 import type { Node } from '../servers/cluster.ts';
@@ -28,6 +28,14 @@ export const aimAtNodes = async (
     };
   };
   return combineFaults(await Promise.all(found.map(aim)), inWords(list(found.map(({ name }) => name))));
+};
+
+/** `fault`: in words. @throws UsageError for a Redis that keeps its data in memory only */
+export const mustPersist = async ({ name, server }: Node, fault: string): Promise<void> => {
+  if (!server.persistence || (await server.persistence.isEnabled())) return;
+  throw new UsageError(`${fault}: ${name} keeps no append-only file`, {
+    hint: 'Add `servers: { redis: { appendonly: yes } }` to the story.',
+  });
 };
 
 /** Only a running node can show a healing. If another fault has ended or stopped it, the healing counts as proved. */

@@ -7,7 +7,7 @@ import type { Node } from '../servers/cluster.ts';
 import type { Persistence } from '../servers/server.ts';
 import { sum } from './active-effects.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
-import { aimAtNodes, provedIfItRuns } from './node-fault.ts';
+import { aimAtNodes, mustPersist, provedIfItRuns } from './node-fault.ts';
 import { selector } from './target.ts';
 
 /** Redis syncs once a second at most. */
@@ -27,7 +27,8 @@ const persistenceOf = ({ name, server }: Node): Persistence => {
 };
 
 /** Delays of several faults add up. */
-const slow = (node: Node, delay: Millis, { cluster, clock, activeEffects }: FaultContext): FaultActions => {
+const slow = async (node: Node, delay: Millis, { cluster, clock, activeEffects }: FaultContext): Promise<FaultActions> => {
+  await mustPersist(node, 'slow-disk');
   const disk = `disk of ${node.name}`;
   const persistence = persistenceOf(node);
   /** The longest fdatasync seen so far; stops at `enough`. Writes, so that Redis has something to sync. */

@@ -116,6 +116,11 @@ describe('a scenario file', () => {
       'name: mine\nstories: { sentinel: { expect: holds, steps: [inject: { kind: step-clock, nodes: sentinel-1, by: 5000 }] } }',
       /mine\.yaml:2:\d+: nodes: "sentinel-1": step-clock needs a server that stores keys/,
     ],
+    [
+      'mine.yaml',
+      'name: mine\nstories: { single: { expect: holds, steps: [inject: { kind: cut-replication }] } }',
+      /mine\.yaml:2:\d+: kind: cut-replication does not fit: .* one Redis does not replicate/,
+    ],
     ['mine.ts', 'export const scenario = 1;', /mine\.ts: holds no scenario/],
     ['mine.ts', 'syntax error here', /mine\.ts: /],
     ['mine.txt', 'x', /no scenario is called "mine\.txt"/],
@@ -125,6 +130,14 @@ describe('a scenario file', () => {
     expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
     expect(stderr.trim().split('\n')).toHaveLength(1);
     expect(stderr).toMatch(message);
+  });
+
+  it.each(['kind: kill, lose: last byte', 'kind: slow-disk, delay: 500'])('with { %s } needs an append-only file', async (fault) => {
+    const file = `name: mine\nstories: { single: { expect: holds, steps: [inject: { ${fault}, nodes: all }] } }`;
+    using command = inFolder({ 'mine.yaml': file }, 'run', 'mine.yaml', '--infra', 'local');
+    const { code, stderr } = await command.finished;
+    expect(stderr).toContain('redis-1 keeps no append-only file. Add `servers: { redis: { appendonly: yes } }`');
+    expect(code).toBe(64);
   });
 
   it('is described by list, which warns of a wrong name', async () => {

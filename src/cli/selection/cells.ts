@@ -7,6 +7,7 @@ import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { OWN_SERVERS_HINT } from '../../planning/choose-story.ts';
 import { findByName } from '../../planning/find-by-name.ts';
+import { UnsupportedFaultError } from '../../planning/fit/fit.ts';
 import { type Overrides, planRun } from '../../planning/plan-run.ts';
 import type { SkippedRun } from '../../report/report.ts';
 import { acceptingLosses } from '../../verdict/baseline.ts';
@@ -56,7 +57,7 @@ export const cellsOf = async (flags: RunFlags, scenarios: readonly Scenario[], p
     const scenarioOverrides = all && scenario.name !== WORK_SCENARIO ? withoutWork : overrides;
     const { fitting, refused } = onEachLock(scenario, { flags, customLock, overrides: scenarioOverrides, seed });
     cells.push(...fitting);
-    refusals.push(...refused.map(({ error }) => error));
+    refusals.push(...refused.map(({ error }) => (error instanceof UnsupportedFaultError && wrongNames.get(scenario)) || error));
     skipped.push(...refused.map(({ lock, error }) => ({ scenario: scenario.name, lock, reason: error.message })));
   }
   const [refusal] = refusals;

@@ -32,7 +32,7 @@ it('lists the mistakes of all files and names at once', async () => {
   writeFileSync('two.yaml', 'nme: two\nstories: { single: { expect: hold } }\n');
   await expect(chosen({ scenario: ['one.yaml', 'baseline', 'failovr', 'two.yaml'] })).rejects.toMatchObject({
     exitCode: 64,
-    sentence: '3 of the scenarios cannot be run:',
+    sentence: '3 scenarios have mistakes:',
     choices: [/^one.yaml:2:/, /Did you mean failover/, /^two.yaml: 2 mistakes/, /^ {2}two.yaml:1:/, /^ {2}two.yaml:2:/].map((line) =>
       expect.stringMatching(line),
     ),

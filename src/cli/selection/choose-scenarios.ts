@@ -2,7 +2,7 @@
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../planning/find-by-name.ts';
-import { isScenarioFile, loadScenarios } from '../../planning/scenario-file/load-scenario.ts';
+import { isScenarioFile, loadScenarios, type ScenarioFile } from '../../planning/scenario-file/load-scenario.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import { knownNames, type NamingFlags } from './names-in-files.ts';
 
@@ -32,15 +32,12 @@ export const chooseScenarios = async (
   return { scenarios, all, wrongNames };
 };
 
-/** @throws one error that lists the mistakes of all names and files, if there are any */
-const throwTogether = (errors: readonly unknown[]): void => {
-  const mistakes = errors.filter((error) => error instanceof UsageError);
-  for (const error of errors) if (errors.length === 1 || !(error instanceof UsageError)) throw error;
-  if (mistakes.length === 0) return;
-  throw new UsageError(`${mistakes.length} of the scenarios cannot be run:`, {
-    choices: mistakes.flatMap(({ sentence, choices }) => [sentence, ...choices.map((choice) => `  ${choice}`)]),
+/** One error for the mistakes of several names or files. */
+const together = (errors: readonly UsageError[]): UsageError =>
+  (errors.length === 1 && errors[0]) ||
+  new UsageError(`${errors.length} scenarios have mistakes:`, {
+    choices: errors.flatMap(({ sentence, choices }) => [sentence, ...choices.map((choice) => `  ${choice}`)]),
   });
-};
 
 /** Names of the catalogue, `all` of it, and files of the user's own. */
 const findScenarios = async (
@@ -48,17 +45,23 @@ const findScenarios = async (
   catalogue: readonly Scenario[],
   flags: NamingFlags,
 ): Promise<Omit<ChosenScenarios, 'all'>> => {
-  const wrongNames = new Map<Scenario, UsageError>();
-  const find = async (name: string): Promise<readonly Scenario[]> => {
-    if (name === ALL) return catalogue;
-    if (!isScenarioFile(name)) return [findByName('scenario', name, catalogue)];
-    const file = await loadScenarios(name, knownNames(flags));
-    if (file.wrongNames) for (const scenario of file.scenarios) wrongNames.set(scenario, file.wrongNames);
-    return file.scenarios;
+  const find = async (name: string): Promise<ScenarioFile> => {
+    if (isScenarioFile(name)) return loadScenarios(name, knownNames(flags));
+    return { scenarios: name === ALL ? catalogue : [findByName('scenario', name, catalogue)], wrongNames: undefined };
   };
-  const results = await Promise.allSettled(names.map(find));
-  throwTogether(results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : [])));
-  const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-  // `all,failover` runs failover once.
-  return { scenarios: names.includes(ALL) ? [...new Set(found)] : found, wrongNames };
+  const asValue = (error: unknown): UsageError => {
+    if (error instanceof UsageError) return error;
+    throw error;
+  };
+  const results = await Promise.all(names.map((name) => find(name).catch(asValue)));
+  const mistakes = together(results.flatMap((result) => (result instanceof UsageError ? result : (result.wrongNames ?? []))));
+  const files = results.filter((result): result is ScenarioFile => !(result instanceof UsageError));
+  if (files.length < results.length) throw mistakes;
+  const found = files.flatMap(({ scenarios }) => scenarios);
+  const withWrongNames = files.flatMap(({ scenarios, wrongNames }) => (wrongNames ? scenarios : []));
+  return {
+    // `all,failover` runs failover once.
+    scenarios: names.includes(ALL) ? [...new Set(found)] : found,
+    wrongNames: new Map(withWrongNames.map((scenario) => [scenario, mistakes])),
+  };
 };

@@ -1,8 +1,8 @@
 /** Whether the servers can do what the faults of a scenario need. If not, the first missing ability is named. */
 import { checkFault } from '../../faults/catalogue.ts';
-import { faultsOf } from '../../model/scenario.ts';
-import { type Ability, can, topologyInWords } from '../../model/topology.ts';
-import type { Rule } from './objection.ts';
+import { faultsOf, type Story } from '../../model/scenario.ts';
+import { type Ability, can, type TopologyKind, topologyInWords } from '../../model/topology.ts';
+import type { Objection, Rule } from './objection.ts';
 
 interface MissingAbility {
   /** Follows the scenario's name. `servers`: the arrangement in words. */
@@ -34,13 +34,21 @@ const MISSING: Readonly<Record<Ability, MissingAbility>> = {
   queues: { objection: (servers) => `needs a queue of waiters, and ${servers} keeps none` },
 };
 
-export const supportedByServers: Rule = ({ story, topology }) => {
-  const needed = new Set([
-    ...faultsOf(story).flatMap((fault) => checkFault(fault).needs.abilities),
-    ...(story.steps.some(({ when }) => when.on === 'key') ? (['protocol'] as const) : []),
-  ]);
-  const missing = (Object.keys(MISSING) as Ability[]).find((ability) => needed.has(ability) && !can(topology, ability));
+export const missingAmong = (needed: readonly Ability[], topology: TopologyKind): Objection | undefined => {
+  const missing = (Object.keys(MISSING) as Ability[]).find((ability) => needed.includes(ability) && !can(topology, ability));
   if (missing === undefined) return undefined;
   const { objection, hint } = MISSING[missing];
   return { why: objection(topologyInWords(topology)), ...(hint !== undefined && { hint }) };
 };
+
+export const supportedByServers: Rule = ({ story, topology }) =>
+  missingAmong(
+    [...abilitiesOfFaults(story), ...(story.steps.some(({ when }) => when.on === 'key') ? (['protocol'] as const) : [])],
+    topology,
+  );
+
+const abilitiesOfFaults = (story: Story): Ability[] => faultsOf(story).flatMap((fault) => checkFault(fault).needs.abilities);
+
+/** Whether the story has a fault that its own servers do not support. No lock can run it then. */
+export const hasUnsupportedFault = (story: Story, topology: TopologyKind): boolean =>
+  missingAmong(abilitiesOfFaults(story), topology) !== undefined;

@@ -3,8 +3,7 @@
  * story to the lock. Whether this machine has what the run needs is another question, which `prepareRuns` asks.
  */
 import { UsageError } from '../../model/errors.ts';
-import { supportedByServers } from './abilities.ts';
-
+import { hasUnsupportedFault, supportedByServers } from './abilities.ts';
 import { suitableForCustomLock } from './custom-lock.ts';
 import { safeOnExternalServers } from './external-servers.ts';
 import { suitableForLock } from './lock.ts';
@@ -21,10 +20,15 @@ const RULES: readonly Rule[] = [
   supportedByServers,
 ];
 
+/** The story cannot run on its own servers, whatever the lock. */
+export class UnsupportedFaultError extends UsageError {}
+
 /** @throws UsageError with the first objection */
 export const checkFit = (scenario: string, candidate: Candidate): void => {
   for (const rule of RULES) {
     const objection = rule(candidate);
-    if (objection) throw new UsageError(`${scenario} ${objection.why}`, objection.hint === undefined ? {} : { hint: objection.hint });
+    if (!objection) continue;
+    const Refusal = hasUnsupportedFault(candidate.story, candidate.topology) ? UnsupportedFaultError : UsageError;
+    throw new Refusal(`${scenario} ${objection.why}`, objection.hint === undefined ? {} : { hint: objection.hint });
   }
 };

@@ -93,9 +93,9 @@ const read = async (path: string): Promise<Content> => {
   }
 };
 
-interface ScenarioFile {
+export interface ScenarioFile {
   readonly scenarios: readonly Scenario[];
-  /** Lists the file's wrong names of locks and servers. They do no harm in a scenario or story that is not run, so the caller decides. */
+  /** Lists the file's wrong names of locks, servers and faults. They do no harm in a scenario or story that is not run, so the caller decides. */
   readonly wrongNames: UsageError | undefined;
 }
 

@@ -6,6 +6,7 @@ type Path = Mistake['path'];
 
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
+export const at = (value: unknown, key: string): unknown => (isRecord(value) ? value[key] : undefined);
 export const entriesOf = (value: unknown): readonly (readonly [key: string | number, value: unknown])[] =>
   Array.isArray(value) ? value.map((one, index) => [index, one] as const) : isRecord(value) ? Object.entries(value) : [];
 

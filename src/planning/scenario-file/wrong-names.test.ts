@@ -36,6 +36,17 @@ it.each([
   for (const { message } of mistakes) expect(message).toContain('needs a server that stores keys');
 });
 
+it('finds each fault that its servers do not support', () => {
+  const story = { steps: [{ inject: { kind: 'cut-replication' } }], random: { faults: [{ kind: 'planned-failover' }] } };
+  expect(wrongNamesIn({ stories: { single: story, sentinel: story } }, KNOWN)).toEqual([
+    {
+      path: ['stories', 'single', 'steps', 0, 'inject', 'kind'],
+      message: expect.stringMatching(/^cut-replication .* does not replicate$/),
+    },
+    { path: ['stories', 'single', 'random', 'faults', 0, 'kind'], message: expect.stringMatching(/^planned-failover does not fit/) },
+  ]);
+});
+
 it('knows the words of `inTurn` only with it', () => {
   const steps = [{ inject: { kind: 'kill', nodes: 'this server' } }];
   expect(wrongNamesIn({ stories: { etcd: { steps, inTurn: true } } }, KNOWN)).toEqual([]);

@@ -1,15 +1,13 @@
-/** Finds names of locks and servers that do not exist, or do not fit their fault. The scenario may have other mistakes, so nothing is known of its form. */
-import { checkFault } from '../../faults/catalogue.ts';
+/** Finds names of locks and servers that do not exist, and of faults that do not fit these servers. The scenario may have other mistakes, so nothing is known of its form. */
 import { isAvailable, namesIn, nodeWordsFor } from '../../faults/target.ts';
 import type { ComposeFile } from '../../infra/compose/file.ts';
 import { servicesFor } from '../../infra/compose/plan-cluster.ts';
-import { UsageError } from '../../model/errors.ts';
-import type { FaultSpec } from '../../model/scenario.ts';
 import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
 import { type Mistake, quote } from './mistakes.ts';
-import { below, entriesOf, isRecord, storiesIn, textsIn } from './raw-scenario.ts';
+import { at, below, entriesOf, isRecord, storiesIn, textsIn } from './raw-scenario.ts';
+import { misplacedSentinels, unsupportedFaults } from './unfit-faults.ts';
 
 /** What the names in a scenario refer to. Names of a kind that is left out are not checked. */
 export interface KnownNames {
@@ -19,7 +17,6 @@ export interface KnownNames {
 
 type Named = ReturnType<typeof textsIn>;
 
-const at = (value: unknown, key: PropertyKey): unknown => entriesOf(value).find(([name]) => name === key)?.[1];
 const keysOf = (value: unknown, ...path: readonly string[]): Named =>
   Object.keys(isRecord(value) ? value : {}).map((key) => [[...path, key], key]);
 const unknownAmong = (known: readonly string[], named: Named, describe: (name: string) => string): Mistake[] =>
@@ -42,30 +39,6 @@ const valuesOf = (story: unknown, key: string): Named =>
   ['steps', 'random']
     .flatMap((part) => textsIn(at(story, part), [part]))
     .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
-
-/** False for a fault with mistakes of form. These are reported elsewhere. */
-const needsKeyServers = (fault: unknown): fault is FaultSpec => {
-  try {
-    return isRecord(fault) && checkFault(fault as FaultSpec).needs.keyServers;
-  } catch (error) {
-    if (error instanceof UsageError) return false;
-    throw error;
-  }
-};
-
-/** `sentinels`: their names, and the word for all of them. */
-const misplacedSentinels = (story: unknown, sentinels: readonly string[]): Mistake[] =>
-  [...valuesOf(story, 'nodes'), ...valuesOf(story, 'to')].flatMap(([path, name]) => {
-    const fault = path
-      .slice(
-        0,
-        path.findLastIndex((key) => typeof key === 'string'),
-      )
-      .reduce(at, story);
-    if (!sentinels.includes(name) || !needsKeyServers(fault)) return [];
-    const words = fault['lose'] === undefined ? fault.kind : `${fault.kind} with \`lose\``;
-    return [{ path, message: `${quote(name)}: ${words} needs a server that stores keys. A sentinel can be paused or killed` }];
-  });
 
 export const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): Mistake[] => {
   const independent = at(at(story, 'servers'), 'independent');
@@ -108,7 +81,13 @@ const wrongLocks = (scenario: unknown, locks: readonly string[]): Mistake[] =>
 export const wrongNamesIn = (scenario: unknown, { locks, compose }: KnownNames): Mistake[] => [
   ...(locks ? wrongLocks(scenario, locks) : []),
   ...storiesIn(scenario).flatMap(([topology, story]) =>
-    // The user's own servers are in no file.
-    compose && topology !== 'other' ? below(['stories', topology], wrongServers(topology, story, compose)) : [],
+    below(
+      ['stories', topology],
+      [
+        ...unsupportedFaults(topology, story),
+        // The user's own servers are in no file.
+        ...(compose && topology !== 'other' ? wrongServers(topology, story, compose) : []),
+      ],
+    ),
   ),
 ];
