@@ -3,61 +3,51 @@
  * another copy's work if that had been free. So there was contention if two copies held the same key in turn, or if one took new work during another's
  * hold.
  */
-import { type FaultSpan, FaultSpans, ownersOfLinks } from '../history/fault-spans.ts';
+import { FaultSpans } from '../history/fault-spans.ts';
 import type { Hold } from '../history/holds.ts';
+import type { ServersOfHistory } from '../history/quorum.ts';
 import { SharedKeys } from '../history/shared-keys.ts';
 import type { Begin, EventOf } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
-import { list } from '../model/phrases.ts';
 import type { Nanos } from '../model/time.ts';
 import type { CheckVerdict, CompleteCheckResult, Finding } from '../model/verdict.ts';
 import type { Checker, Handlers } from './checker.ts';
+import { FaultOnWork } from './fault-on-work.ts';
+import { NewWork } from './new-work.ts';
 import { mustMeet, neverInjected } from './required-faults.ts';
+import { ServersLeft } from './servers-left.ts';
 
 /** This many keys take some hundred MB of memory. Later keys do not count as new work. */
 const MOST_KEYS = 1_000_000;
-
-/** A fault that must hit a program at work. */
-interface RequiredFault {
-  readonly fault: FaultSpan;
-  /** Programs that worked during the fault. */
-  readonly names: Set<string>;
-  /** Another copy took new work before one of these had left. */
-  tested: boolean;
-  /** The contenders whose own links the fault hit, if none of their programs was started while it acted. */
-  unstarted: readonly string[];
-}
 
 export class WorkCoverage implements Checker {
   readonly name = 'coverage' as const;
   readonly decides = 'validity';
   readonly #begin: Pick<Begin, 'coverage'>;
+  readonly #servers: ServersLeft;
   readonly #spans = new FaultSpans();
-  readonly #faults: RequiredFault[] = [];
-  /** When each copy last took new work. */
-  readonly #newWorkAt = new Map<string, Nanos>();
+  /** The faults that must hit a program at work. */
+  readonly #faults: FaultOnWork[] = [];
+  readonly #newWork = new NewWork();
   /** Contenders that wait at their gate, before the start of their program. */
   readonly #unstarted = new Set<string>();
   readonly #keys = new Set<string>();
+  /** The latest open hold of each key. */
+  readonly #open = new Map<string, Hold>();
   readonly #sharedKeys = new SharedKeys();
   #holds = 0;
   #contended = 0;
 
-  constructor(begin: Pick<Begin, 'coverage'>) {
+  constructor(begin: Pick<Begin, 'coverage' | 'nodes'> & ServersOfHistory) {
     this.#begin = begin;
+    this.#servers = new ServersLeft(begin);
   }
 
   readonly on: Handlers = {
-    opened: (hold) => {
-      const contender = processOf(hold.contender);
-      if (!this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS) {
-        this.#keys.add(hold.key);
-        this.#newWorkAt.set(contender, hold.enterAt);
-      }
-      this.#sharedKeys.opened({ key: hold.key, contender });
-    },
+    opened: (hold) => this.#opened(hold),
     closed: (hold) => this.#closed(hold),
     fault: (event, line) => this.#fault(event, line),
+    milestone: (event) => this.#servers.milestone(event),
     gate: ({ writer, state, at }) => {
       if (state === 'waiting') this.#unstarted.add(writer);
       else this.#started(writer, at);
@@ -66,31 +56,34 @@ export class WorkCoverage implements Checker {
 
   #started(contender: string, at: Nanos): void {
     this.#unstarted.delete(contender);
-    for (const required of this.#faults) if (at < required.fault.healAt && required.unstarted.includes(contender)) required.unstarted = [];
+    for (const fault of this.#faults) fault.started(contender, at);
   }
 
-  /** Only an `exit` proves that a program had worked until then. */
-  #closed({ contender, enterAt, endAt, end }: Hold): void {
-    if (end !== 'exit') return;
-    this.#holds += 1;
-    const othersNewWorkAt = Math.max(
-      ...[...this.#newWorkAt].map(([name, at]) => (name === processOf(contender) ? Number.NEGATIVE_INFINITY : at)),
-    );
-    if (othersNewWorkAt > enterAt) this.#contended += 1;
-    for (const required of this.#faults) {
-      const { fault, names } = required;
-      if (fault.healedAt <= enterAt || fault.injectAt >= endAt) continue;
-      names.add(contender);
-      if (othersNewWorkAt > Math.max(enterAt, fault.provedAt)) required.tested = true;
+  #opened(hold: Hold): void {
+    this.#sharedKeys.opened({ key: hold.key, contender: processOf(hold.contender) });
+    const isNew = !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
+    if (isNew) {
+      this.#keys.add(hold.key);
+      this.#newWork.taken(hold);
     }
+    // A copy that takes over work under way has tested its lock too.
+    if (isNew || this.#open.has(hold.key)) for (const fault of this.#faults) fault.tookNewWork(hold);
+    this.#open.set(hold.key, hold);
+  }
+
+  #closed(hold: Hold): void {
+    if (this.#open.get(hold.key) === hold) this.#open.delete(hold.key);
+    for (const fault of this.#faults) fault.closed(hold);
+    if (hold.end !== 'exit') return;
+    this.#holds += 1;
+    if (this.#newWork.wasTakenDuring(hold)) this.#contended += 1;
   }
 
   #fault(event: EventOf<'fault'>, line: number): void {
+    this.#servers.fault(event, line);
     const fault = this.#spans.see(event, line);
     if (!fault || event.phase !== 'inject' || !mustMeet(this.#begin.coverage, event.step)) return;
-    const owners = ownersOfLinks(fault);
-    const unstarted = owners.every((owner) => this.#unstarted.has(owner)) ? owners : [];
-    this.#faults.push({ fault, names: new Set(), tested: false, unstarted });
+    this.#faults.push(new FaultOnWork(fault, { hasEnoughServers: this.#servers.enough, unstarted: this.#unstarted }));
   }
 
   #missing(): string[] {
@@ -99,12 +92,7 @@ export class WorkCoverage implements Checker {
       return ['Only one copy was at work at a time, and no two had the same lock, so nothing was tested.'];
     const injected = this.#faults.map(({ fault }) => fault.step);
     return [
-      ...this.#faults.flatMap(({ fault, names, tested, unstarted }) => {
-        if (unstarted.length > 0) return [`"${fault.words}" met nobody at work: ${list(unstarted)} had not been let in yet.`];
-        if (names.size === 0) return [`"${fault.words}" met nobody at work.`];
-        if (tested || !Number.isFinite(fault.provedAt)) return [];
-        return [`After "${fault.words}" nobody else took new work before ${list([...names].slice(0, 3))} had left: is the work too short?`];
-      }),
+      ...this.#faults.flatMap(({ whyUntested }) => whyUntested ?? []),
       ...neverInjected(this.#begin.coverage, injected).map(
         (step) => `The fault of step "${step}" never came, and it was to meet somebody at work.`,
       ),
@@ -124,7 +112,7 @@ export class WorkCoverage implements Checker {
         attempts: null,
         contended: this.#contended,
         faults: this.#faults.length,
-        met: this.#faults.filter(({ names, unstarted }) => names.size > 0 && unstarted.length === 0).length,
+        met: this.#faults.filter(({ met }) => met).length,
         injected: this.#faults.length,
       },
       findings: missing.map(finding),

@@ -156,7 +156,10 @@ export class ProgramDriver implements LockDriver {
   async #next(signal?: AbortSignal): Promise<ProgramMessage> {
     while (this.#messages.length === 0) {
       if (this.#endReason !== undefined) {
-        const output = this.#lastLogLine === undefined ? 'it printed nothing' : `its last line: ${this.#lastLogLine}`;
+        const output =
+          this.#lastLogLine === undefined
+            ? `it printed nothing${this.#asks ? ' but its messages' : ''}`
+            : `its last line: ${this.#lastLogLine}`;
         throw new EndedError(`${this.#endReason}; ${output}`, this.#isAcquiring);
       }
       await once(this.#changes, 'change', { ...(signal && { signal }) });

@@ -5,19 +5,30 @@
 import { DEFAULT_LIMIT, type Step, type Story, type Trigger } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 
+/** Such a step only lets a hold come to its end. */
+const onlyWaits = (step: Step): boolean => 'let' in step && step.let.length === 0 && step.when.on === 'event' && step.when.type === 'exit';
+
 /** After a fault on a holder, the next holder is the one that takes over its lock. */
-const triggerFor = (when: Trigger, hasHolder: boolean): Trigger => {
+const triggerFor = (step: Step, hasHolder: boolean): Trigger => {
+  const { when } = step;
   if (when.on === 'gate') return when.after > 0 ? { on: 'event', type: 'exit', count: when.after } : { on: 'previous' };
-  if (when.on === 'event' && when.by !== undefined && hasHolder) return { on: 'event', type: 'enter', held: true };
+  if (when.on === 'event' && when.by !== undefined && hasHolder && !onlyWaits(step)) return { on: 'event', type: 'enter', held: true };
   return when;
+};
+
+/** Faults last while a holder is detained. Without the detention, a story that ends with `let` would heal them before that program has started. */
+const withTimeToStart = (steps: readonly Step[], work: Millis): readonly Step[] => {
+  const last = steps.at(-1);
+  if (!last || !('let' in last) || last.let.length === 0 || !steps.some(({ detain }) => detain)) return steps;
+  return [...steps, { name: 'end-of-work', when: { on: 'event', type: 'exit' }, atLatest: 2 * work, let: [] }];
 };
 
 /** `work`: how long one piece of work takes. */
 export const forWork = (story: Story, work: Millis): Story => {
   const { roles: _, ...workload } = story.workload;
-  const steps = story.steps.map(({ detain: _, ...step }, index): Step => {
+  const steps = withTimeToStart(story.steps, work).map(({ detain: _, ...step }, index): Step => {
     const hasHolder = story.steps.slice(0, index).some((before) => before.when.on === 'event');
-    const when = triggerFor(step.when, hasHolder);
+    const when = triggerFor(step, hasHolder);
     return { ...step, when, limit: (step.limit ?? DEFAULT_LIMIT) + 2 * work * (when.on === 'event' ? (when.count ?? 1) : 1) };
   });
   // Work takes time, and a few grants prove as much as many.

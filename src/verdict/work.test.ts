@@ -49,6 +49,44 @@ describe('programs with work of their own', () => {
     expect(await judged(story)).toMatchObject({ verdict, doubts });
   });
 
+  it.each([
+    ['kill', ['redis-1'], 'inconclusive'],
+    ['step-clock', ['redis-1', 'redis-2', 'redis-3'], 'inconclusive'],
+    ['kill', ['redis-1', 'redis-2', 'redis-3'], 'holds'],
+    ['latency', ['redis-1'], 'holds'],
+  ])('are tested by later jobs only if the fault can harm these: %s of one of %j', async (fault, nodes, verdict) => {
+    const story = enters(new HistoryBuilder({ work: true, faultsMeetLiveLock: true, nodes }), 'c1/1', 'a');
+    leaves(story.wait(10).fault('f', 'inject', { fault }).fault('f', 'proved', { fault }), 'c1/1', 'a');
+    leaves(leaves(enters(enters(story, 'c1/2', 'b'), 'c2/3', 'c'), 'c1/2', 'b'), 'c2/3', 'c').fault('f', 'healed', { fault });
+    expect(await judged(story)).toMatchObject({ verdict });
+  });
+
+  it.each([
+    [true, 'inconclusive'],
+    [false, 'holds'],
+  ])(
+    'are tested by a clock step only if another copy comes before the clock is set right: set right first: %s',
+    async (isFirst, verdict) => {
+      const fault = { fault: 'step-clock' };
+      const story = enters(working(true), 'c1/1', 'a').wait(10).fault('jump', 'inject', fault).fault('jump', 'proved', fault);
+      const heal = (): HistoryBuilder => story.wait(10).fault('jump', 'heal', fault).fault('jump', 'healed', fault);
+      if (isFirst) heal();
+      enters(story, 'c2/2', 'b');
+      if (!isFirst) heal();
+      expect(await judged(leaves(leaves(story, 'c1/1', 'a'), 'c2/2', 'b'))).toMatchObject({ verdict });
+    },
+  );
+
+  it.each([
+    ['c1', 'holds'],
+    ['c3', 'inconclusive'],
+  ])('are tested by the stop of a copy only if that is at work: %s', async (stopped, verdict) => {
+    const stop = { fault: 'stop-contender', nodes: [], targets: [stopped] };
+    const story = enters(working(true), 'c1/1', 'a').fault('stop', 'inject', stop).fault('stop', 'proved', stop);
+    enters(story, 'c2/2', 'b').fault('stop', 'healed', stop);
+    expect(await judged(leaves(leaves(story, 'c1/1', 'a'), 'c2/2', 'b'))).toMatchObject({ verdict });
+  });
+
   it('prove nothing by work that comes back: who took that may not have got to what another still has', async () => {
     const had = leaves(leaves(enters(enters(working(true), 'c2/1', 'b'), 'c3/1', 'old'), 'c3/1', 'old'), 'c2/1', 'b');
     const hit = enters(had, 'c1/2', 'a').fault('kill', 'inject').fault('kill', 'proved');
@@ -57,9 +95,9 @@ describe('programs with work of their own', () => {
   });
 
   it('that have one lock at once violate it, and the report says what came before', async () => {
-    const both = enters(enters(working(), 'c1/1', 'a').fault('kill', 'inject').fault('kill', 'proved'), 'c2/2', 'a');
-    const { verdict, outcome, violations } = await judged(leaves(leaves(both, 'c1/1', 'a'), 'c2/2', 'a').fault('kill', 'healed'));
-    expect({ verdict, violations }).toEqual({ verdict: 'violated', violations: ['mutual-exclusion:split-brain'] });
+    const both = enters(enters(working(true), 'c1/1', 'a').wait(10).fault('kill', 'inject').fault('kill', 'proved'), 'c2/2', 'a');
+    const { verdict, outcome, violations, doubts } = await judged(leaves(leaves(both, 'c1/1', 'a'), 'c2/2', 'a').fault('kill', 'healed'));
+    expect({ verdict, violations, doubts }).toEqual({ verdict: 'violated', violations: ['mutual-exclusion:split-brain'], doubts: [] });
     expect(outcome.join(' ')).toMatch(/^c2\/2 took over a at .*, while c1\/1 was at work on it\. Before that: .* at /);
   });
 
