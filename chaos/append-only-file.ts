@@ -61,7 +61,8 @@ export default [
           a,
           // Redis postpones a write for one to two seconds, and only until the slow fdatasync has ended.
           { ...crash(29_000), landsWithin: 1_000, followsWithin: 5_000 },
-          back,
+          // Another write of the same program may have ended the postponement early.
+          { ...back, losesKey: true },
           b,
         ],
         violates('mutual-exclusion:split-brain', 'it had not written the key to its file yet'),

@@ -240,7 +240,8 @@ export default [
             a,
             // Redis postpones a write for one to two seconds, and only until the slow fdatasync has ended.
             { ...crash, landsWithin: 1_000, followsWithin: 5_000 },
-            back,
+            // Another write of the same program may have ended the postponement early.
+            { ...back, losesKey: true },
             b,
           ],
           violates('mutual-exclusion:split-brain', forgets),

@@ -132,6 +132,8 @@ export type Step = {
   readonly landsWithin?: Millis;
   /** The fault must land so soon after the previous fault began. Otherwise the run proves nothing. For an effect of that fault that passes, such as one slow fdatasync. */
   readonly followsWithin?: Millis;
+  /** The servers that this step heals must come back without the lock's key. Otherwise the run proves nothing. */
+  readonly losesKey?: true;
   /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */
   readonly leftOut?: string;
   /** Where the trigger does not come because the lock refuses everybody, the story goes on without a holder. With `atLatest`, waiting counts as a refusal. */

@@ -12,7 +12,7 @@ import { pause, within } from '../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../model/errors.ts';
 import type { HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
-import { duration } from '../model/phrases.ts';
+import { duration, list } from '../model/phrases.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../model/time.ts';
 import type { Cluster } from '../servers/cluster.ts';
@@ -27,6 +27,7 @@ import { unlessLate } from './unless-late.ts';
 import type { Watch } from './watch.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
+type HealStep = Extract<Step, { readonly heal: unknown }>;
 
 export interface NemesisOptions {
   readonly story: Story;
@@ -220,10 +221,22 @@ export class Nemesis {
       return injectedAt !== undefined;
     }
     onLanded();
-    if ('heal' in step) return this.#options.injectedFaults.heal(step.heal);
+    if ('heal' in step) return this.#heal(step);
     if ('await' in step) return this.#promotions.waitFor(step.name, step.await, limit);
     if ('let' in step) await this.#acquireGates.let(step.let);
     if ('keep' in step) await this.#acquireGates.keep(step.keep);
+    return true;
+  }
+
+  async #heal({ name, heal, losesKey }: HealStep): Promise<boolean> {
+    const { injectedFaults, cluster, key, log } = this.#options;
+    const nodes = injectedFaults.active.flatMap(({ step, fault }) => (heal.includes(step) ? fault.nodes : []));
+    const isHealed = await injectedFaults.heal(heal);
+    if (!isHealed || !losesKey) return isHealed;
+    const observed = await cluster.observe(key);
+    const keeping = [...new Set(nodes)].filter((node) => observed[node] !== null);
+    if (keeping.length > 0)
+      log.milestone(name, 'missed', `the key was not seen to be gone on ${list(keeping)}, so its loss was not tested`);
     return true;
   }
 

@@ -54,6 +54,16 @@ it.each([
   expect([step?.landsWithin, step?.followsWithin]).toEqual(limits);
 });
 
+it.each([
+  [{}, true],
+  [{ waitsForDisk: true }, undefined],
+  [{ staysWhenFree: true }, undefined],
+  [{ work: 1_000 }, undefined],
+] as const)('requires the loss of a key only where that shows the loss of the lock: %j', (seen, losesKey) => {
+  const back = { name: 'back', when: { on: 'previous' }, heal: [], losesKey: true } as const;
+  expect(forCustomLock({ ...story('queue'), steps: [back] }, lock(seen), undefined, 'mine').steps[0]?.losesKey).toBe(losesKey);
+});
+
 describe('a lock that has no lease', () => {
   const cutOff: Story = {
     ...story('queue'),

@@ -90,6 +90,8 @@ const withPatientFaults = (story: Story): Story => ({
   steps: story.steps.map(({ landsWithin: _, followsWithin: __, ...step }) => step),
 });
 
+const withoutKeyChecks = (story: Story): Story => ({ ...story, steps: story.steps.map(({ losesKey: _, ...step }) => step) });
+
 /** A server of an unknown kind counts as restarted when it answers a knock, and may serve its clients only later. */
 const withTimeToGetReady = (story: Story): Story => {
   const { recovery } = story;
@@ -122,7 +124,7 @@ type Adapter = (story: Story) => Story;
  * @throws UsageError if the lease is too short to be observed
  */
 export const forCustomLock = (story: Story, customLock: CustomLock, requested: Millis | undefined, name: string): Story => {
-  const { work, delay = 0, renews, ownTtl, serverNames = [], extends: isExtendable } = customLock.traits;
+  const { work, delay = 0, renews, ownTtl, serverNames = [], staysWhenFree, extends: isExtendable } = customLock.traits;
   const lease = leaseOf(story, customLock, requested);
   const isSeen = can(customLock.on, 'protocol');
   const adapters: readonly (Adapter | false)[] = [
@@ -135,6 +137,8 @@ export const forCustomLock = (story: Story, customLock: CustomLock, requested: M
     mayRenew(story, customLock) && ((one) => onceRenewed(name, one)),
     withRefusals,
     waitsUntilSafe(customLock) && withPatientFaults,
+    // Its key may survive on purpose, or does not show whether the lock has.
+    (waitsUntilSafe(customLock) || staysWhenFree === true || work !== undefined || !isSeen) && withoutKeyChecks,
     !isSeen && withTimeToGetReady,
     (one) => withTurns(one, serverNames),
   ];

@@ -140,6 +140,23 @@ describe('a scenario file', () => {
     expect(code).toBe(64);
   });
 
+  it('with `losesKey` proves nothing if the server comes back with the key', async () => {
+    const file = `name: mine
+stories:
+  single:
+    expect: holds
+    servers: { redis: { appendonly: yes } }
+    workload: { ttl: 20000 }
+    steps:
+      - { name: crash, detain: { gate: exit, until: another-exit, atMost: 4000 }, inject: { kind: kill, nodes: all } }
+      - { name: back, heal: [crash], losesKey: true }
+`;
+    using command = inFolder({ 'mine.yaml': file }, 'run', 'mine.yaml', '--infra', 'local', '--retries', '0', '--json');
+    const [run] = JSON.parse((await command.finished).stdout).runs;
+    expect(run.verdict).toBe('inconclusive');
+    expect(run.doubts).toContain('Step "back": the key was not seen to be gone on redis-1, so its loss was not tested.');
+  });
+
   it('is described by list, which warns of a wrong name', async () => {
     using command = inFolder({ 'mine.yaml': YAML.replace('[redlock]', '[redlok]') }, 'list', './mine.yaml');
     const { code, stdout, stderr } = await command.finished;

@@ -158,6 +158,10 @@ const formOf = ({ fault, lock }: OpenForms) => {
       followsWithin: millis
         .optional()
         .describe('The fault must land so many milliseconds after the previous fault began. Otherwise the run proves nothing.'),
+      losesKey: z
+        .literal(true)
+        .optional()
+        .describe("The servers that this step heals must come back without the lock's key. Otherwise the run proves nothing."),
       leftOut: z.string().optional().describe('The reason to leave the scenario out if the moment does not come.'),
       refusable: z.literal(true).optional().describe('If the lock refuses everybody, the story goes on without a holder.'),
       inject: fault.optional().describe('Breaks something.'),
@@ -184,6 +188,10 @@ const formOf = ({ fault, lock }: OpenForms) => {
     .refine(
       ({ followsWithin, inject }) => followsWithin === undefined || inject !== undefined,
       'followsWithin is for a step that injects a fault: it needs inject',
+    )
+    .refine(
+      ({ losesKey, heal }) => losesKey === undefined || heal !== undefined,
+      'losesKey is for a step that heals a fault: it needs heal',
     )
     .meta({ id: 'step', oneOf: ACTIONS.map((action) => ({ required: [action] })) });
 
