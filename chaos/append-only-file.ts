@@ -59,9 +59,9 @@ export default [
         [
           { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 } },
           a,
-          // Redis postpones a write for one to two seconds, and only until the slow fdatasync has ended.
-          { ...crash(29_000), landsWithin: 1_000, followsWithin: 5_000 },
-          // Another write of the same program may have ended the postponement early.
+          // Redis postpones a write for one to two seconds.
+          { ...crash(29_000), landsWithin: 1_000 },
+          // It writes earlier if the fdatasync ends, or if another write has waited for longer.
           { ...back, losesKey: true },
           b,
         ],

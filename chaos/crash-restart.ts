@@ -238,9 +238,9 @@ export default [
             // The proof takes half of the delay. The rest must outlast the two seconds for which Redis postpones a write.
             { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 5_000 } },
             a,
-            // Redis postpones a write for one to two seconds, and only until the slow fdatasync has ended.
-            { ...crash, landsWithin: 1_000, followsWithin: 5_000 },
-            // Another write of the same program may have ended the postponement early.
+            // Redis postpones a write for one to two seconds.
+            { ...crash, landsWithin: 1_000 },
+            // It writes earlier if the fdatasync ends, or if another write has waited for longer.
             { ...back, losesKey: true },
             b,
           ],

@@ -52,9 +52,7 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
   const steps: Step[] = [];
   let moment: Partial<Pick<Step, 'when' | 'detain' | 'atLatest' | 'limit'>> = {};
   for (const original of story.steps) {
-    const { followsWithin: _, ...asFirstFault } = original;
-    const own: Step = steps.some((earlier) => 'inject' in earlier) ? original : asFirstFault;
-    const step: Step = followsAtOnce(own) ? { ...own, ...moment } : own;
+    const step: Step = followsAtOnce(original) ? { ...original, ...moment } : original;
     const { when, detain, atLatest, limit } = step;
     const stays = isLeft(step.name) && (!('heal' in step) || step.heal.some(isLeft));
     moment = stays || when.on === 'gate' ? {} : { when, ...(detain && { detain }), ...(atLatest && { atLatest }), ...(limit && { limit }) };

@@ -130,8 +130,6 @@ export type Step = {
   readonly atLatest?: Millis;
   /** The fault must land so soon after its event, or after the request that led to an `enter`. Otherwise the run proves nothing. For a weakness that passes, such as a write that is not on disk yet. */
   readonly landsWithin?: Millis;
-  /** The fault must land so soon after the previous fault began. Otherwise the run proves nothing. For an effect of that fault that passes, such as one slow fdatasync. */
-  readonly followsWithin?: Millis;
   /** The servers that this step heals must come back without the lock's key. Otherwise the run proves nothing. */
   readonly losesKey?: true;
   /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */

@@ -1,8 +1,8 @@
-/** Finds faults that have landed later than their step's `landsWithin` or `followsWithin` allows. */
-import type { EventOf, HistoryEvent } from '../model/event.ts';
+/** Finds faults that have landed later than their step's `landsWithin` allows. */
+import type { HistoryEvent } from '../model/event.ts';
 import { duration } from '../model/phrases.ts';
 import type { Step } from '../model/scenario.ts';
-import { type Millis, millis, type Nanos } from '../model/time.ts';
+import { millis, type Nanos } from '../model/time.ts';
 
 export class LateFaults {
   /** When each contender began to ask for the lock. */
@@ -11,37 +11,24 @@ export class LateFaults {
   readonly #waiting = new Set<string>();
   /** For each `enter`, when its holder began to ask. */
   readonly #requests = new WeakMap<HistoryEvent, Nanos | undefined>();
-  readonly #injections: EventOf<'fault'>[] = [];
 
   /** Call with every event. */
   see(event: HistoryEvent): void {
-    if (event.type === 'fault' && event.phase === 'inject') this.#injections.push(event);
     if (event.type === 'fail' && event.waits) this.#waiting.add(event.writer);
     if (event.type === 'enter') this.#requests.set(event, this.#askedAt.get(event.writer));
     if (event.type === 'death') this.#waiting.delete(event.contender);
     if (event.type === 'invoke' && event.f === 'acquire' && !this.#waiting.delete(event.writer)) this.#askedAt.set(event.writer, event.at);
   }
 
-  /** In words; undefined if the fault was in time. */
-  whyLate(step: Step, trigger: HistoryEvent | undefined, landedAt: Nanos): string | undefined {
-    return (trigger && this.#afterEvent(step, trigger, landedAt)) ?? this.#afterPreviousFault(step, landedAt);
-  }
-
-  #afterPreviousFault({ name, followsWithin }: Step, landedAt: Nanos): string | undefined {
-    const previous = this.#injections.findLast(({ step }) => step !== name);
-    if (!previous) return undefined;
-    return overLimit(millis(landedAt - previous.at), followsWithin, `the start of "${previous.detail}"`);
-  }
-
-  /** A server may have granted the lock long before the `enter`, so that time counts from the request. */
-  #afterEvent({ landsWithin }: Step, trigger: HistoryEvent, landedAt: Nanos): string | undefined {
+  /**
+   * In words; undefined if the fault was in time. A server may have granted the lock long before the `enter`, so that time counts from the
+   * request.
+   */
+  whyLate({ landsWithin }: Step, trigger: HistoryEvent, landedAt: Nanos): string | undefined {
     const askedAt = this.#requests.get(trigger);
+    const delay = millis(landedAt - (askedAt ?? trigger.at));
+    if (landsWithin === undefined || delay <= landsWithin) return undefined;
     const moment = askedAt === undefined ? 'its event' : `${trigger.writer} had asked for the lock`;
-    return overLimit(millis(landedAt - (askedAt ?? trigger.at)), landsWithin, moment);
+    return `its fault landed ${duration(delay)} after ${moment}, and the limit is ${duration(landsWithin)}`;
   }
 }
-
-const overLimit = (delay: Millis, limit: Millis | undefined, moment: string): string | undefined =>
-  limit === undefined || delay <= limit
-    ? undefined
-    : `its fault landed ${duration(delay)} after ${moment}, and the limit is ${duration(limit)}`;

@@ -184,22 +184,6 @@ describe('a fault', () => {
     );
   });
 
-  it.each([
-    [50, []],
-    [300, [expect.stringMatching(/^its fault landed 3\d\d ms after the start of "stop c2", and the limit is 200 ms$/)]],
-  ])('that lands %i ms after the previous one is compared with `followsWithin`', async (plus, missed) => {
-    play = new Play();
-    await play.tell(
-      5_000,
-      { name: 'stop', when: { on: 'previous' }, inject: { kind: 'stop-contender', contender: 'c2' } },
-      { name: 'kill', when: { on: 'previous', plus }, followsWithin: 200, inject: { kind: 'kill-contender', contender: 'c1' } },
-    );
-    expect(story()).toContain('kill proved');
-    expect(play.stage.history.flatMap((event) => (event.type === 'milestone' && event.what === 'missed' ? event.detail : []))).toEqual(
-      missed,
-    );
-  });
-
   it('that is not proved ends the story: the run does not count', async () => {
     play = new Play();
     play.contenders.stop = () => {}; // it goes on all the same

@@ -215,7 +215,7 @@ export class Nemesis {
   async #act(step: Step, limit: Millis, onLanded: () => void, trigger: HistoryEvent | undefined): Promise<boolean> {
     if ('inject' in step) {
       const injectedAt = await this.#inject(step, checkFault(step.inject), limit, onLanded);
-      const lateness = injectedAt !== undefined && this.#lateFaults.whyLate(step, trigger, injectedAt);
+      const lateness = injectedAt !== undefined && trigger && this.#lateFaults.whyLate(step, trigger, injectedAt);
       if (lateness) this.#options.log.milestone(step.name, 'missed', lateness);
       if (injectedAt !== undefined && step.for !== undefined) this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
       return injectedAt !== undefined;

@@ -187,6 +187,7 @@ describe('a program with work of its own', () => {
 
   it.each([
     ['slow-quorum', 'independent', /waits for a key whose name it must know/],
+    ['aof-slow-disk', 'single', /must see that a key is lost/],
     ['failover', 'independent', /must know which servers granted the lock/],
     ['primary-isolated', 'sentinel', /decides which contender asks for the lock when/],
     ['late-release', 'single', /waits for events that this program does not record/],

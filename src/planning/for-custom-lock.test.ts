@@ -38,27 +38,25 @@ it('lets held answers arrive after the lease, for locks that ask something befor
 });
 
 it.each([
-  ['single', {}, [1_000, 5_000]],
-  ['single', { waitsForReplicas: true }, [1_000, 5_000]],
-  ['single', { waitsForReplicas: true, waitsForDisk: true }, [undefined, undefined]],
-  ['sentinel', { waitsForReplicas: true }, [undefined, undefined]],
-] as const)('sets no time for a fault to land only if the lock waits until its key is safe: %s, %j', (on, seen, limits) => {
+  ['single', {}, 1_000],
+  ['single', { waitsForReplicas: true }, 1_000],
+  ['single', { waitsForReplicas: true, waitsForDisk: true }, undefined],
+  ['sentinel', { waitsForReplicas: true }, undefined],
+] as const)('sets no time for a fault to land only if the lock waits until its key is safe: %s, %j', (on, seen, limit) => {
   const crash = {
     name: 'crash',
     when: { on: 'event', type: 'enter' },
     landsWithin: 1_000,
-    followsWithin: 5_000,
     inject: { kind: 'kill', nodes: 'all' },
   } as const;
   const [step] = forCustomLock({ ...story('queue'), steps: [crash] }, { ...lock(seen), on }, undefined, 'mine').steps;
-  expect([step?.landsWithin, step?.followsWithin]).toEqual(limits);
+  expect(step?.landsWithin).toBe(limit);
 });
 
 it.each([
   [{}, true],
   [{ waitsForDisk: true }, undefined],
   [{ staysWhenFree: true }, undefined],
-  [{ work: 1_000 }, undefined],
 ] as const)('requires the loss of a key only where that shows the loss of the lock: %j', (seen, losesKey) => {
   const back = { name: 'back', when: { on: 'previous' }, heal: [], losesKey: true } as const;
   expect(forCustomLock({ ...story('queue'), steps: [back] }, lock(seen), undefined, 'mine').steps[0]?.losesKey).toBe(losesKey);

@@ -87,7 +87,7 @@ const waitsUntilSafe = ({ on, traits }: CustomLock): boolean =>
 /** The wait may be long, and it is how such a lock survives the fault. */
 const withPatientFaults = (story: Story): Story => ({
   ...story,
-  steps: story.steps.map(({ landsWithin: _, followsWithin: __, ...step }) => step),
+  steps: story.steps.map(({ landsWithin: _, ...step }) => step),
 });
 
 const withoutKeyChecks = (story: Story): Story => ({ ...story, steps: story.steps.map(({ losesKey: _, ...step }) => step) });
@@ -138,7 +138,7 @@ export const forCustomLock = (story: Story, customLock: CustomLock, requested: M
     withRefusals,
     waitsUntilSafe(customLock) && withPatientFaults,
     // Its key may survive on purpose, or does not show whether the lock has.
-    (waitsUntilSafe(customLock) || staysWhenFree === true || work !== undefined || !isSeen) && withoutKeyChecks,
+    (waitsUntilSafe(customLock) || staysWhenFree === true) && withoutKeyChecks,
     !isSeen && withTimeToGetReady,
     (one) => withTurns(one, serverNames),
   ];

@@ -43,7 +43,10 @@ export const missingAmong = (needed: readonly Ability[], topology: TopologyKind)
 
 export const supportedByServers: Rule = ({ story, topology }) =>
   missingAmong(
-    [...abilitiesOfFaults(story), ...(story.steps.some(({ when }) => when.on === 'key') ? (['protocol'] as const) : [])],
+    [
+      ...abilitiesOfFaults(story),
+      ...(story.steps.some(({ when, losesKey }) => when.on === 'key' || losesKey) ? (['protocol'] as const) : []),
+    ],
     topology,
   );
 

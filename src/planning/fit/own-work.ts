@@ -12,6 +12,8 @@ export const objectionOfOwnWork = ({ steps, random }: Story): string | undefined
   if (random?.faults.some(targetsVotes) || steps.some((step) => 'inject' in step && targetsVotes(step.inject)))
     return 'must know which servers granted the lock, which this program does not record';
   if (steps.some(({ when }) => when.on === 'key')) return 'waits for a key whose name it must know';
+  if (steps.some(({ losesKey }) => losesKey))
+    return 'must see that a key is lost, and this program does not record its keys on the servers';
   if (steps.some(({ when }) => when.on === 'event' && !RECORDED.includes(when.type)))
     return 'waits for events that this program does not record';
   if (steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')))

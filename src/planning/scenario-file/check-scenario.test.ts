@@ -131,7 +131,6 @@ describe('a scenario file', () => {
       withStep({ when: { on: 'previous' }, landsWithin: 500 }),
       'stories.single.steps.0: landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',
     ],
-    [withStep({ followsWithin: 500 }), 'stories.single.steps.0.followsWithin: no earlier step injects a fault'],
     [withStep({ inject: 'kill' }), 'stories.single.steps.0.inject: "kill": expected a map of keys and values'],
     [withStep({ inject: { kind: 'kil' } }), 'stories.single.steps.0.inject.kind: "kil": not known. Did you mean kill?'],
     [

@@ -44,14 +44,12 @@ const strayStepNames = ({ steps, random, coverage }: Readonly<Record<string, unk
   const mistakes: Mistake[] = [];
   for (const [index, step] of entriesOf(steps)) {
     if (!isRecord(step)) continue;
-    const { name = defaultStepName(Number(index)), when, heal, followsWithin } = step;
+    const { name = defaultStepName(Number(index)), when, heal } = step;
     for (const [path, text] of textsIn(heal))
       if (!earlier.includes(text))
         mistakes.push({ path: ['steps', index, 'heal', ...path], message: `no earlier step is called ${text}${noStep(text, earlier)}` });
     if (isRecord(when) && when.on === 'event' && when.key !== undefined && WITHOUT_KEY.includes(when.type))
       mistakes.push({ path: ['steps', index, 'when', 'key'], message: `a line "${when.type}" has no key` });
-    if (followsWithin !== undefined && faults.length === 0)
-      mistakes.push({ path: ['steps', index, 'followsWithin'], message: 'no earlier step injects a fault' });
     if (typeof name !== 'string') continue;
     if (earlier.includes(name)) mistakes.push({ path: ['steps', index, 'name'], message: `two steps are called ${name}` });
     earlier.push(name);

@@ -155,9 +155,6 @@ const formOf = ({ fault, lock }: OpenForms) => {
         .describe(
           'The fault must land so many milliseconds after its event, or after the request that led to an enter. Otherwise the run proves nothing.',
         ),
-      followsWithin: millis
-        .optional()
-        .describe('The fault must land so many milliseconds after the previous fault began. Otherwise the run proves nothing.'),
       losesKey: z
         .literal(true)
         .optional()
@@ -184,10 +181,6 @@ const formOf = ({ fault, lock }: OpenForms) => {
     .refine(
       ({ landsWithin, inject, when }) => landsWithin === undefined || (inject !== undefined && when?.on === 'event'),
       'landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',
-    )
-    .refine(
-      ({ followsWithin, inject }) => followsWithin === undefined || inject !== undefined,
-      'followsWithin is for a step that injects a fault: it needs inject',
     )
     .refine(
       ({ losesKey, heal }) => losesKey === undefined || heal !== undefined,

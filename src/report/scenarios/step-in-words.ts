@@ -113,12 +113,11 @@ const detainInWords = ({ until, atMost }: Detain): string => {
 };
 
 export const stepInWords = (step: Step): string => {
-  const { name, when, atLatest, landsWithin, followsWithin, losesKey, detain } = step;
+  const { name, when, atLatest, landsWithin, losesKey, detain } = step;
   const moment = `${momentInWords(when)}${atLatest === undefined ? '' : `, or after ${timeInWords(atLatest)}`}`;
   const action = [
     actionInWords(step),
     ...(landsWithin === undefined ? [] : [`within ${timeInWords(landsWithin)}`]),
-    ...(followsWithin === undefined ? [] : [`at most ${timeInWords(followsWithin)} after the previous fault began`]),
     ...(losesKey ? ['and the key must be gone there'] : []),
   ].join(', ');
   return `${name}: ${moment}: ${action}${detain ? detainInWords(detain) : ''}`;
