@@ -137,7 +137,7 @@ export const forCustomLock = (story: Story, customLock: CustomLock, requested: M
     mayRenew(story, customLock) && ((one) => onceRenewed(name, one)),
     withRefusals,
     waitsUntilSafe(customLock) && withPatientFaults,
-    // Its key may survive on purpose, or does not show whether the lock has.
+    // The key of such a lock may be there after a restart, also in a run that has tested it.
     (waitsUntilSafe(customLock) || staysWhenFree === true) && withoutKeyChecks,
     !isSeen && withTimeToGetReady,
     (one) => withTurns(one, serverNames),
