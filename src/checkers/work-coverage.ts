@@ -4,7 +4,7 @@
  * hold.
  */
 import { FaultSpans } from '../history/fault-spans.ts';
-import type { Hold } from '../history/holds.ts';
+import type { Hold, Holds } from '../history/holds.ts';
 import type { ServersOfHistory } from '../history/quorum.ts';
 import { SharedKeys } from '../history/shared-keys.ts';
 import type { Begin, EventOf } from '../model/event.ts';
@@ -32,8 +32,6 @@ export class WorkCoverage implements Checker {
   /** Contenders that wait at their gate, before the start of their program. */
   readonly #unstarted = new Set<string>();
   readonly #keys = new Set<string>();
-  /** The latest open hold of each key. */
-  readonly #open = new Map<string, Hold>();
   readonly #sharedKeys = new SharedKeys();
   #holds = 0;
   #contended = 0;
@@ -44,7 +42,7 @@ export class WorkCoverage implements Checker {
   }
 
   readonly on: Handlers = {
-    opened: (hold) => this.#opened(hold),
+    opened: (hold, _, holds) => this.#opened(hold, holds),
     closed: (hold) => this.#closed(hold),
     fault: (event, line) => this.#fault(event, line),
     milestone: (event) => this.#servers.milestone(event),
@@ -59,7 +57,7 @@ export class WorkCoverage implements Checker {
     for (const fault of this.#faults) fault.started(contender, at);
   }
 
-  #opened(hold: Hold): void {
+  #opened(hold: Hold, holds: Holds): void {
     this.#sharedKeys.opened({ key: hold.key, contender: processOf(hold.contender) });
     const isNew = !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
     if (isNew) {
@@ -67,12 +65,11 @@ export class WorkCoverage implements Checker {
       this.#newWork.taken(hold);
     }
     // A copy that takes over work under way has tested its lock too.
-    if (isNew || this.#open.has(hold.key)) for (const fault of this.#faults) fault.tookNewWork(hold);
-    this.#open.set(hold.key, hold);
+    const isTakeover = holds.open(hold.key).some((other) => other !== hold);
+    if (isNew || isTakeover) for (const fault of this.#faults) fault.tookNewWork(hold);
   }
 
   #closed(hold: Hold): void {
-    if (this.#open.get(hold.key) === hold) this.#open.delete(hold.key);
     for (const fault of this.#faults) fault.closed(hold);
     if (hold.end !== 'exit') return;
     this.#holds += 1;
