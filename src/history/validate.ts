@@ -1,5 +1,6 @@
 /** Validates a parsed line: every field that a checker relies on must have its type. */
 import { z } from 'zod';
+import { CHANGES, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, REMOVALS } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { isThreshold } from '../model/threshold.ts';
@@ -41,6 +42,8 @@ const answers = optional(
   list(fields({ node: text, said: oneOf('granted', 'refused', '1', '0', 'timeout', 'error', 'unsent'), at: number })),
 );
 const operation = { op: count, f: oneOf('acquire', 'extend', 'release', 'read', 'write'), key: text };
+
+const onConnection = { by: text, node: text, connection: count };
 
 const begin = z.object({
   version: z.number(),
@@ -125,6 +128,25 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     deadInQueue: optional(list(fields({ contender: text, node: text, entry: text }))),
   }),
   clock: fields({ by: number }),
+  connection: fields({ ...onConnection, state: oneOf('open', 'closed') }),
+  request: fields({ ...onConnection, id: count, topic: oneOf(...TOPICS), text, shape: text, listens: optional(isTrue) }),
+  reply: fields({ ...onConnection, request: optional(count), text, error: optional(isTrue), injected: optional(isTrue) }),
+  change: fields({
+    node: optional(text),
+    key: text,
+    entry: optional(text),
+    what: oneOf(...CHANGES),
+    by: optional(text),
+    request: optional(count),
+    command: optional(text),
+    value: optional(text),
+    ttl: optional(number),
+    ephemeral: optional(isTrue),
+    queued: optional(isTrue),
+    replicated: optional(isTrue),
+  }),
+  watch: fields({ node: optional(text), state: oneOf('on', 'off') }),
+  'tap-full': () => true,
   end: fields({ counts: values(count) }),
 };
 

@@ -1,4 +1,5 @@
 /** The lines of a history, as written and as read. Field order on disk is that of `docs/history-format.md`. */
+import type { ConversationLine } from './conversation.ts';
 import type { Expectation, Reference } from './expectation.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
@@ -7,7 +8,7 @@ export const HISTORY_VERSION = 1;
 
 /** What every line has: its writer, the writer's incarnation, the line's number within that, and the time of the event. */
 export interface Stamp {
-  /** `conductor`, `nemesis` or a contender's name. */
+  /** `conductor`, `nemesis`, `tap` or a contender's name. */
   readonly writer: string;
   /** 1 for the first process of that name, 2 after it was restarted, … */
   readonly incarnation: number;
@@ -341,6 +342,7 @@ export type Body =
   | Milestone
   | Observed
   | ClockMoved
+  | ConversationLine
   | End;
 
 /** One line of a history. */

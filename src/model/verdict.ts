@@ -1,4 +1,5 @@
 /** What a run comes to: one verdict, from the results of the checks. */
+import type { Breach, PrecautionName } from './duty.ts';
 import type { CheckName, OverlapClass } from './expectation.ts';
 import type { Millis, Nanos } from './time.ts';
 
@@ -46,6 +47,8 @@ export interface Finding {
   readonly ofOverlap?: boolean;
   /** No fault excuses it: it happened before the first one or would have happened without any, or the program treated an error as a grant. */
   readonly withoutFault?: true;
+  /** The duty that the lock broke, and the lines that prove it. No fault excuses that. */
+  readonly breach?: Breach;
 }
 
 /** What one check says of a history. */
@@ -127,6 +130,8 @@ export interface RunResult {
    * way. Absent if the history names no such lock. `release` comes first if a deleted key let the second holder in.
    */
   readonly mistakes?: readonly string[];
+  /** If the lock failed without breaking a duty: the precaution that would have prevented it. */
+  readonly precaution?: PrecautionName;
   /** What kept the run from counting: unproved faults, missed triggers, damage of the file. */
   readonly doubts: readonly string[];
   readonly phases: readonly Phase[];

@@ -1,0 +1,109 @@
+/** The lines that the tap writes into a history: what contenders say to their servers, and what that does to the lock's keys. */
+import type { Millis } from './time.ts';
+
+/** The writer of these lines. */
+export const TAP = 'tap';
+
+/** One connection of a contender to a server. */
+interface OnConnection {
+  /** The contender whose process has the connection. */
+  readonly by: string;
+  readonly node: string;
+  /** Unique in the run. */
+  readonly connection: number;
+}
+
+export interface ConnectionLine extends OnConnection {
+  readonly type: 'connection';
+  readonly state: 'open' | 'closed';
+}
+
+/**
+ * - `lock`: it names the lock's key, a key or channel that is named after it, or the lock's session. A transaction's MULTI, EXEC and WAIT count too.
+ * - `heartbeat`: it keeps a connection or a session alive.
+ * - `other`: anything else, such as the set-up of a connection, or another key. Its text is only the command's name.
+ * - `burst`: bytes of a protocol that the tap does not read.
+ */
+export const TOPICS = ['lock', 'heartbeat', 'other', 'burst'] as const;
+export type Topic = (typeof TOPICS)[number];
+
+/** Written when the tap has read a request, and before it passes the request on. */
+export interface RequestLine extends OnConnection {
+  readonly type: 'request';
+  /** Unique in the run. */
+  readonly id: number;
+  readonly topic: Topic;
+  /** For people, and bounded: `SET orders c1-7f3a NX PX 3000`, `script 3f2a1b orders`, `create /orders/lock-`, `71 bytes`. */
+  readonly text: string;
+  /** The same for each repetition of a request, whatever its key and values: `SET NX`, `script 3f2a1b`, `create`. */
+  readonly shape: string;
+  /** It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client tracking. */
+  readonly listens?: true;
+}
+
+/** Written when the tap passes a reply on to the contender, and before it does. */
+export interface ReplyLine extends OnConnection {
+  readonly type: 'reply';
+  /** The `id` of its request. Absent for a message that the server sends by itself, such as a notification. */
+  readonly request?: number;
+  /** For people, and bounded: `OK`, `nil`, `0`, `"c1-7f3a"`, `NOSCRIPT`. */
+  readonly text: string;
+  readonly error?: true;
+  /** The tap gave this error in the server's place, and the request never arrived. */
+  readonly injected?: true;
+}
+
+/**
+ * - `created`: the entry did not exist. A write to an entry that exists is `overwritten` if it changes the value, and else `renewed`.
+ * - `renewed`: only its time to live or its score was set.
+ * - `deleted`: a request removed it, or ended its session.
+ * - `expired`: its lease or session ran out, or a request removed it by its age.
+ * - `dropped`: the server was emptied, or evicted it.
+ */
+export const CHANGES = ['created', 'overwritten', 'renewed', 'deleted', 'expired', 'dropped'] as const;
+export type ChangeKind = (typeof CHANGES)[number];
+
+/** The server reports a change of a lock's key. Changes of one server stand in that server's order, and may be written a moment late. */
+export interface ChangeLine {
+  readonly type: 'change';
+  /** Absent where the servers keep one store by consensus. */
+  readonly node?: string;
+  /** One of `begin.keys`, or the key of a self-driven program's hold. */
+  readonly key: string;
+  /** Where the key has parts: a field, a member, or a place in a queue. A change of the whole key has a line for each part. */
+  readonly entry?: string;
+  readonly what: ChangeKind;
+  /** The contender whose request did it. Absent if none did, or the tap cannot tell. */
+  readonly by?: string;
+  /** The `id` of that request. */
+  readonly request?: number;
+  /** What a script did to the key, such as `DEL orders`. */
+  readonly command?: string;
+  /** The value after the change, bounded. */
+  readonly value?: string;
+  /** The time to live after the change. Absent if the entry does not expire, or the server does not tell. */
+  readonly ttl?: Millis;
+  /** The entry ends with its owner's session. */
+  readonly ephemeral?: true;
+  /** The entry is a place in a queue, in which the oldest holds the lock. */
+  readonly queued?: true;
+  /** The node is a replica, and repeats what its primary did. */
+  readonly replicated?: true;
+}
+
+/**
+ * From `on` to `off`, the history has every change of the lock's keys on this server. Entries that exist at `on` follow as `created`, without `by`.
+ * Nothing is concluded from a time without a watch.
+ */
+export interface WatchLine {
+  readonly type: 'watch';
+  readonly node?: string;
+  readonly state: 'on' | 'off';
+}
+
+/** The tap has written as many lines as it may. It still passes all traffic, and records nothing more. */
+export interface TapFull {
+  readonly type: 'tap-full';
+}
+
+export type ConversationLine = ConnectionLine | RequestLine | ReplyLine | ChangeLine | WatchLine | TapFull;

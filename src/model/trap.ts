@@ -1,0 +1,56 @@
+/** How the nemesis acts at the tap: it sets a trap for one request of a contender, and decides what happens to it. */
+import type { Topic } from './conversation.ts';
+
+export interface TrapSpec {
+  readonly contender: string;
+  /** Only requests to these servers count. Default: all that store keys. */
+  readonly nodes?: readonly string[];
+  /** Only requests with one of these topics count. */
+  readonly topics: readonly Topic[];
+  /** Only requests of this shape count. */
+  readonly shape?: string;
+  /** It springs at the `count`-th such request from now on. */
+  readonly count: number;
+  /**
+   * - `request`: the request is held back, and the trap springs at once.
+   * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has come, or after a moment without one.
+   */
+  readonly holds: 'request' | 'reply';
+  /**
+   * - `connection`: it holds back only what follows on the request's connection, in the same direction.
+   * - `contender`: it holds back all further traffic between the contender and `nodes`, in both directions and on new connections too.
+   */
+  readonly scope: 'connection' | 'contender';
+}
+
+/** The request that has sprung a trap, as its line has it. */
+export interface TrappedRequest {
+  readonly id: number;
+  readonly node: string;
+  readonly text: string;
+  /** The errors that the real server could give to this request here. Empty inside a transaction, and on servers other than Redis. */
+  readonly errors: readonly ServerError[];
+}
+
+/** `READONLY` and `OOM` are only for requests whose shape was seen to write, and to create. `NOSCRIPT` is only for EVALSHA. */
+export const SERVER_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
+export type ServerError = (typeof SERVER_ERRORS)[number];
+
+export interface Trap {
+  /** Resolves with undefined if the trap is lifted first. */
+  readonly sprung: Promise<TrappedRequest | undefined>;
+  /** Closes the connections in its scope, and drops what it holds. With the scope `contender`, new connections are closed too until it is lifted. */
+  close(): Promise<void>;
+  /**
+   * For a trap that holds a request. The contender gets this error, and the request never arrives. `NOSCRIPT` is real: the server forgets its
+   * scripts, and the request goes on.
+   */
+  fail(error: ServerError): Promise<void>;
+  /** Passes on what it holds, in order, and ends the trap. It may be called at any time, and more than once. */
+  lift(): Promise<void>;
+}
+
+export interface TapControl {
+  /** Resolves when the trap is set. */
+  setTrap(spec: TrapSpec): Promise<Trap>;
+}
