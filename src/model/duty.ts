@@ -66,4 +66,6 @@ export interface Breach {
   readonly advice: string;
   /** In the order of time, and short enough to be shown whole. */
   readonly proof: readonly ProofLine[];
+  /** The start of the workload, from which reports count the proof's times. */
+  readonly zero?: Nanos;
 }

@@ -1,0 +1,44 @@
+/** The columns of a breach's proof, which every report shows alike. */
+import type { Breach } from '../../model/duty.ts';
+import type { Nanos } from '../../model/time.ts';
+import { padLeft, padTo, widthOf } from '../text/columns.ts';
+
+export interface ProofRow {
+  /** `3.51 s` */
+  readonly time: string;
+  /** `c1 → redis-1` for a request, `c1` for an event. */
+  readonly parties: string;
+  readonly text: string;
+  /** Empty if the line has none. */
+  readonly outcome: string;
+}
+
+/** Counted from the start of the workload, as in the explanation and the timeline. */
+export const proofTime = (at: Nanos, { zero = 0 }: Breach): string => `${(Math.max(0, at - zero) / 1e9).toFixed(2)} s`;
+
+/** A longer request does not push the outcomes of the other lines aside. */
+const WIDEST_TEXT = 40;
+
+/** The rows, padded to columns. `escaped` is applied before the widths are measured. */
+export const proofRows = (breach: Breach, escaped: (text: string) => string): ProofRow[] => {
+  const rows = breach.proof.map(({ at, actor, node, text, outcome = '' }) => ({
+    time: proofTime(at, breach),
+    parties: escaped(node === undefined ? actor : `${actor} → ${node}`),
+    text: escaped(text),
+    outcome: escaped(outcome),
+  }));
+  const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(widthOf));
+  const timeWidth = widest(rows.map(({ time }) => time));
+  const partiesWidth = widest(rows.map(({ parties }) => parties));
+  const textWidth = widest(rows.flatMap(({ text, outcome }) => (outcome !== '' && widthOf(text) <= WIDEST_TEXT ? text : [])));
+  return rows.map(({ time, parties, text, outcome }) => ({
+    time: padLeft(time, timeWidth),
+    parties: padTo(parties, partiesWidth),
+    text: padTo(text, textWidth),
+    outcome,
+  }));
+};
+
+/** One line for each row, for formats without a width. */
+export const proofInWords = (breach: Breach, escaped: (text: string) => string): string[] =>
+  proofRows(breach, escaped).map(({ time, parties, text, outcome }) => [time, parties, text, outcome].join('  ').trimEnd());
