@@ -91,13 +91,18 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     .flatMap(violationsOf)
     .filter((finding) => !isOfDoubtfulOverlap(finding, overlaps));
   const outages = failedChecksDeciding('availability').flatMap(violationsOf);
+  const mayBeUnavailable = allowsOutages(expectation, outages);
+  // A run that must show a violation needs its whole story, so no stall stands in for it.
+  const stalls = requiresViolation(expectation) ? [] : outages.filter(({ check }) => check === 'liveness');
+  const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
+  const failsByStall = hasWorked && stalls.length > 0 && !mayBeUnavailable;
   const others = checks.filter(({ decides }) => decides !== 'validity');
   return {
     overlaps,
     violations,
     unexpected: violations.filter((finding) => !isExpected(finding, overlaps, expectation)),
     outages,
-    mayBeUnavailable: allowsOutages(expectation, outages),
+    mayBeUnavailable,
     unknown: [
       ...damage.map(({ kind, line, text }) => (line > 0 ? `line ${line}: ${text} (${kind})` : `${text} (${kind})`)),
       ...reasons(checks, 'unknown'),
@@ -106,35 +111,31 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
       ...unproved,
       ...reasons(others, 'inconclusive'),
       ...reasons(failedChecksDeciding('nothing'), 'fail'),
-      ...gapsOfStory(input, outages, expectation),
+      ...(failsByStall ? [] : gapsOfStory(input, stalls, expectation)),
     ],
   };
 };
 
-/** Why the story did not test what it was to test: its missed steps, and the findings of coverage. A stall may be the reason for both. */
+/** Why the story did not test what it was to test: its missed steps, and the findings of coverage. */
 const gapsOfStory = (
   { checks, missed = [], overlong = [] }: JudgeInput,
-  outages: readonly Finding[],
+  stalls: readonly Finding[],
   expectation: Expectation,
 ): string[] => {
-  const stalls = outages.filter(({ check }) => check === 'liveness');
+  const unexplained = missed.filter((step) => !isExplainedByStall(step, stalls, expectation));
   const coverage = checks.filter(({ decides }) => decides === 'validity');
-  const gaps = (steps: readonly MissedStep[]): string[] => [
-    ...(steps.length > 0 ? overlong : []),
-    ...steps.map(({ text }) => text),
+  return [
+    ...(unexplained.length > 0 ? overlong : []),
+    ...unexplained.map(({ text }) => text),
     ...reasons(coverage, 'inconclusive'),
     ...reasons(coverage, 'fail'),
   ];
-  // A run that must show a violation needs its whole story.
-  if (stalls.length === 0 || requiresViolation(expectation)) return gaps(missed);
-  // A lock that has worked and then stalls fails the run, however far the story got.
-  const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
-  if (hasWorked && !allowsOutages(expectation, outages)) return [];
-  // Otherwise a stall explains the steps that it made miss. A scenario that expects it needs a fault before them.
-  const needsFault = expectation.kind === 'unavailable' || (expectation.kind === 'violations' && expectation.orUnavailable === true);
-  const isExplained = ({ line, afterFault }: MissedStep): boolean =>
-    stalls.some(({ lines }) => lines.includes(line)) && (afterFault || !needsFault);
-  return gaps(missed.filter((step) => !isExplained(step)));
+};
+
+/** A scenario that expects a stall needs a fault before the step that the stall made miss. */
+const isExplainedByStall = ({ line, afterFault }: MissedStep, stalls: readonly Finding[], expectation: Expectation): boolean => {
+  const expectsStall = expectation.kind === 'unavailable' || (expectation.kind === 'violations' && expectation.orUnavailable === true);
+  return stalls.some(({ lines }) => lines.includes(line)) && (afterFault || !expectsStall);
 };
 
 /** An unexpected violation always counts. An expected one counts only if every proof and coverage succeeded. */
