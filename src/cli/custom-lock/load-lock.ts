@@ -10,8 +10,8 @@ import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../model/top
 import { externalTopology } from '../../run/planning/choose-story.ts';
 import { customLockDefinition } from '../../run/planning/custom-lock-definition.ts';
 import { describeModule } from '../../run/preflight/describe-module.ts';
-import { preflightOpaqueServer } from '../../run/preflight/measure-lease.ts';
-import { preflightOnUsedServers } from '../../run/preflight/on-used-servers.ts';
+import { measureOpaqueLock } from '../../run/preflight/measure-lease.ts';
+import { observeOnUsedServers } from '../../run/preflight/on-used-servers.ts';
 import { modeFor } from '../../run/testbed/deployment.ts';
 import { environmentOfPrograms } from '../../run/testbed/environment.ts';
 import type { TestbedPool } from '../../run/testbed/testbed-pool.ts';
@@ -83,7 +83,7 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   const deployment = { mode, publishAddress };
   const compose = readComposeFile(flags.composeFile ?? composePath());
   return customLockDefinition(
-    await preflightOnUsedServers(source, on, {
+    await observeOnUsedServers(source, on, {
       compose,
       deployment,
       environment,
@@ -121,7 +121,7 @@ const loadOnOpaqueServer = async (
     ttl,
     stories: scenarios?.flatMap(({ stories }) => stories.other ?? []),
   };
-  return customLockDefinition(await preflightOpaqueServer(source, options));
+  return customLockDefinition(await measureOpaqueLock(source, options));
 };
 
 const serversFor = async (

@@ -1,5 +1,5 @@
 /**
- * The preflight of a lock on servers whose protocol is not known. Nothing shows its lease, so it is measured: one holder is killed, and the next
+ * Finds the traits of a lock on servers whose protocol is not known. Nothing shows its lease, so it is measured: one holder is killed, and the next
  * works for long and is then stopped. Each time the preflight sees when the other copy gets in.
  */
 
@@ -14,7 +14,7 @@ import { type Millis, millis, type Nanos } from '../../model/time.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
-import { checkLinksAreUsed, endHold, FIRST_GRANT, firstEnter, holdAgain, isEnter, reportedTraits, SILENT_WAIT } from './preflight.ts';
+import { checkLinksAreUsed, endHold, FIRST_GRANT, firstEnter, holdAgain, isEnter, reportedTraits, SILENT_WAIT } from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks } from './second-copy.ts';
 import { checkBytesWereSent, checkUnusedLinks, type LinkUse } from './unused-links.ts';
@@ -77,7 +77,7 @@ const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: strin
   await bed.next(FIRST_GRANT, isEnter, READINESS_LIMIT - SILENT_WAIT);
 };
 
-export const preflightOpaqueServer = async (source: Source, options: OpaqueServerOptions): Promise<CustomLock> => {
+export const measureOpaqueLock = async (source: Source, options: OpaqueServerOptions): Promise<CustomLock> => {
   const { traits, linkUse } = await findTraits(source, options);
   await checkUnusedLinks(source, linkUse, options);
   return { source, on: 'other', traits };

@@ -7,7 +7,7 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
-import { type PreflightResult, preflight } from './preflight.ts';
+import { type ObservedLock, observeLock } from './observe-lock.ts';
 import type { PreflightOptions } from './preflight-bed.ts';
 import type { ServersInUse } from './server-inspector.ts';
 
@@ -22,18 +22,18 @@ const unusedServers = (name: string, { all, used }: ServersInUse, more = ''): Us
   new UsageError(`${name} keeps its key only on ${list(used)}, out of ${all.length} independent Redis servers${more}`, { hint: HINT });
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
-export const preflightOnUsedServers = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
-  const { customLock, servers } = await preflight(source, on, options);
+export const observeOnUsedServers = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
+  const { customLock, servers } = await observeLock(source, on, options);
   const { all, used } = servers;
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
   const name = sourceInWords(source);
   if (used.length < majorityOf(all.length)) throw unusedServers(name, servers, ', and that is no majority');
   if (!usesFirstServers(servers)) {
     // A lock that uses the servers that answer first uses others the next time.
-    if (usesSameServers(servers, (await preflight(source, on, options)).servers)) throw unusedServers(name, servers);
+    if (usesSameServers(servers, (await observeLock(source, on, options)).servers)) throw unusedServers(name, servers);
     return customLock;
   }
-  const withFewer = await preflightWithFewer(source, options, name, servers);
+  const withFewer = await observeOnFewerServers(source, options, name, servers);
   // With fewer servers it uses fewer again: it stops asking as soon as it has a majority.
   if (withFewer.servers.used.length < used.length) return customLock;
   if (options.confinedOn !== undefined)
@@ -43,15 +43,15 @@ export const preflightOnUsedServers = async (source: Source, on: TopologyKind, o
 };
 
 /** @throws UsageError if the lock does not run on that many servers */
-const preflightWithFewer = async (
+const observeOnFewerServers = async (
   source: Source,
   options: PreflightOptions,
   name: string,
   servers: ServersInUse,
-): Promise<PreflightResult> => {
+): Promise<ObservedLock> => {
   const count = servers.used.length;
   try {
-    return await preflight(source, 'independent', { ...options, servers: count });
+    return await observeLock(source, 'independent', { ...options, servers: count });
   } catch (cause) {
     options.signal.throwIfAborted();
     if (cause instanceof UsageError || cause instanceof InfrastructureError)

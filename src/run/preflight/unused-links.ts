@@ -6,7 +6,7 @@ import type { Workload } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
-import { endHold, isEnter } from './preflight.ts';
+import { endHold, isEnter } from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
 /** A copy gets this long for a grant, and twice the time that it took before. */

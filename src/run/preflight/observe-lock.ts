@@ -15,6 +15,7 @@ import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
+import { observeJob, unreadableWorkLog } from './observe-job.ts';
 import {
   expires,
   hasExpired,
@@ -30,7 +31,6 @@ import {
 import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 import { checkSecondCopyAsks, competeForLock, isRefusal } from './second-copy.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
-import { preflightWork, unreadableWorkLog } from './work-log-preflight.ts';
 
 const HOLD_LIMIT: Millis = 120_000;
 /** A program that does not wait for a line ends its hold within this time. */
@@ -48,13 +48,13 @@ const WORKLOAD: Workload = { contenders: 1, ttl: PREFLIGHT_TTL, hold: [0, 0], th
 export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
 const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
 
-export interface PreflightResult {
+export interface ObservedLock {
   readonly customLock: CustomLock;
   readonly servers: ServersInUse;
 }
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
-export const preflight = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<PreflightResult> => {
+export const observeLock = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> => {
   const name = sourceInWords(source);
   const isConfined = options.confinedOn !== undefined;
   await using bed = await PreflightBed.open(options);
@@ -70,7 +70,7 @@ export const preflight = async (source: Source, on: TopologyKind, options: Prefl
     const isSelfDriven = processOf(enter.writer) !== enter.writer;
     if (isSelfDriven) {
       if (isConfined) throw new UsageError(`${name} has work of its own, so its keys are not known, and it cannot run on external servers`);
-      const traits = await preflightWork(bed, name, on, enter);
+      const traits = await observeJob(bed, name, on, enter);
       return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
     }
     const hold = await inspectFirstHold(bed, name, on, before, enter);

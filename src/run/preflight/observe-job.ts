@@ -1,4 +1,4 @@
-/** The preflight of a program with work of its own: it does one piece of work, and the servers show the lease of its lock. */
+/** Finds the traits of a self-driven program: it does one job, and the servers show the lease of its lock. */
 
 import { parseObject } from '../../history/parse-object.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
@@ -71,7 +71,7 @@ const watchWholeJob = async (bed: PreflightBed, name: string, on: TopologyKind, 
   return job;
 };
 
-export const preflightWork = async (bed: PreflightBed, name: string, on: TopologyKind, first: EventOf<'enter'>): Promise<LockTraits> => {
+export const observeJob = async (bed: PreflightBed, name: string, on: TopologyKind, first: EventOf<'enter'>): Promise<LockTraits> => {
   if (processOf(first.writer) !== FIRST_COPY)
     throw new UsageError(`${name} calls itself ${processOf(first.writer)} in REDLOCK_CHAOS_EVENTS, but its name is ${FIRST_COPY}`, {
       hint: 'Begin `who` with the value of CONTENDER, as in c1/job-7.',
