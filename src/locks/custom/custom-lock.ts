@@ -38,6 +38,12 @@ export interface CustomLockOptions {
   readonly close: () => Promise<void>;
 }
 
+/** What the servers show of the lease of a grant. */
+type ObservedLease =
+  | { readonly state: 'running'; readonly ownKey: HeldKey; readonly from: Nanos }
+  | { readonly state: 'over'; readonly ownKey?: HeldKey }
+  | { readonly state: 'unknown'; readonly ownKey?: HeldKey; readonly reason: string };
+
 export class ObservedCustomLock implements Lock {
   readonly #options: CustomLockOptions;
   #pendingAcquire: Promise<DriverGrant | DriverRefusal> | undefined;
@@ -101,7 +107,7 @@ export class ObservedCustomLock implements Lock {
   }
 
   async #granted({ token, fencing, validity, holder }: DriverGrant): Promise<Granted> {
-    const { key, clock, lookup } = this.#options;
+    const { key, clock } = this.#options;
     const enteredAt = clock.now();
     const reportedEnd = validity === undefined ? Number.POSITIVE_INFINITY : enteredAt + nanos(validity);
     const grant = {
@@ -113,27 +119,38 @@ export class ObservedCustomLock implements Lock {
       ...(holder && { holder }),
     } as const satisfies Granted;
     if (key === undefined) return grant;
-    let found = await lookup.find(key);
-    let ownKey = this.#ownKeyIn(found, token);
-    const hasEnded = (): boolean => ownKey !== undefined && ownKey.latestEnd <= clock.now();
-    const isKnown = (): boolean => (ownKey ? ownKey.until > clock.now() || hasEnded() : found.complete);
+    let lease = await this.#lookUpLease(key, token);
     // A server that has just come back may not answer yet.
-    for (let more = 0; more < MORE_LOOKUPS && !isKnown(); more += 1) {
+    for (let more = 0; more < MORE_LOOKUPS && lease.state === 'unknown'; more += 1) {
       await pause(LOOKUP_INTERVAL);
-      found = await lookup.find(key);
-      ownKey = this.#ownKeyIn(found, token);
+      lease = await this.#lookUpLease(key, token);
     }
-    this.#leaseEnd = ownKey?.until ?? 0;
-    this.#hadQuorum = ownKey?.isMinority === false;
-    if (ownKey && ownKey.until > clock.now())
-      return { ...grant, token: ownKey.token, ...this.#leaseOf(ownKey, found.from, reportedEnd), answers: ownKey.answers };
-    if (!ownKey && !found.complete) return { ...grant, unknownLease: { reason: 'not every server told who has the lock' } };
-    if (ownKey && !hasEnded()) return { ...grant, unknownLease: { reason: 'no server told how long its lease would last' } };
-    return { ...grant, unknownLease: { reason: 'its lease was over when it said that it had the lock', since: this.#acquireStarted } };
+    this.#leaseEnd = lease.ownKey?.until ?? 0;
+    this.#hadQuorum = lease.ownKey?.isMinority === false;
+    switch (lease.state) {
+      case 'running':
+        return {
+          ...grant,
+          token: lease.ownKey.token,
+          ...this.#leaseOf(lease.ownKey, lease.from, reportedEnd),
+          answers: lease.ownKey.answers,
+        };
+      case 'over':
+        return { ...grant, unknownLease: { reason: 'its lease was over when it said that it had the lock', since: this.#acquireStarted } };
+      case 'unknown':
+        return { ...grant, unknownLease: { reason: lease.reason } };
+    }
   }
 
-  #ownKeyIn({ held }: LookupResult, token: string | undefined): HeldKey | undefined {
-    return held.find((one) => (token === undefined || one.token === token) && !this.#options.otherHolders.has(one.token, one.until));
+  async #lookUpLease(key: string, token: string | undefined): Promise<ObservedLease> {
+    const { lookup, otherHolders, clock } = this.#options;
+    const { held, complete, from } = await lookup.find(key);
+    const ownKey = held.find((one) => (token === undefined || one.token === token) && !otherHolders.has(one.token, one.until));
+    if (!ownKey) return complete ? { state: 'over' } : { state: 'unknown', reason: 'not every server told who has the lock' };
+    const now = clock.now();
+    if (ownKey.until > now) return { state: 'running', ownKey, from };
+    if (ownKey.latestEnd <= now) return { state: 'over', ownKey };
+    return { state: 'unknown', ownKey, reason: 'no server told how long its lease would last' };
   }
 
   /** The program may report its grant late. The lease started when the key had its whole time to live. */
