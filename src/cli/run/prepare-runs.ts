@@ -21,7 +21,7 @@ export interface PreparedRuns {
   readonly deployment: Deployment;
 }
 
-/** @throws UsageError or InfrastructureError if a run that the command demands cannot be made here */
+/** @throws UsageError or InfrastructureError if a run cannot be made here, and may not be skipped */
 export const prepareRuns = async (selection: Selection, context: CommandContext): Promise<PreparedRuns> => {
   const { say, signal, record } = context;
   sayLeases(selection.cells, context);
@@ -35,7 +35,7 @@ export const prepareRuns = async (selection: Selection, context: CommandContext)
       } catch (error) {
         if (!(error instanceof RedlockChaosError)) throw error;
         unfit.set(cell, { ...pairOf(cell), error, fileError: fileErrors?.get(cell.plan.scenario) });
-        const fatal = fatalError(selection.demands, selection.cells.map(pairOf), [...unfit.values()]);
+        const fatal = fatalError(selection.maySkip, selection.cells.map(pairOf), [...unfit.values()]);
         if (fatal) throw fatal;
       }
   };

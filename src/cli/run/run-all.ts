@@ -46,22 +46,22 @@ export const runAll = async (
   const { clock, progress, say, signal, record } = context;
   const baseline = openBaseline(flags, scenarios, clock);
   const output = await options.outputOf(flags, { trials, isCustomLock: source !== undefined, aside: (write) => progress.aside(write) });
-  let unmetDemand: RedlockChaosError | undefined;
+  let unfitError: RedlockChaosError | undefined;
   try {
     const selection = await chooseRuns(scenarios, source, context);
     const prepared = await prepareRuns({ ...selection, cells: baseline.applyTo(selection.cells) }, context);
     const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
     const unfit = await makeRuns(prepared, { trials, retries, jobs, earlier }, output, context);
-    unmetDemand = fatalError(selection.demands, prepared.cells.map(pairOf), unfit);
+    unfitError = fatalError(selection.maySkip, prepared.cells.map(pairOf), unfit);
     // If other runs were made, their results are reported first.
-    if (unmetDemand && record.runs.runs.length === 0 && !signal.aborted) throw unmetDemand;
+    if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
   } catch (error) {
     await output.failed(record.runs, error);
     throw error;
   } finally {
     if (options.isRemembered) writeLastCommand(command, flags, { seed: record.seed, ...record.runs, say });
   }
-  process.exitCode = await conclude(baseline, output, context, unmetDemand);
+  process.exitCode = await conclude(baseline, output, context, unfitError);
 };
 
 /** The runs of the command line, or their part for `--shard`. The preflight of a custom lock runs here. */
@@ -97,7 +97,7 @@ const conclude = async (
   baseline: Baseline,
   output: RunOutput,
   { flags, say, signal, record }: CommandContext,
-  unmetDemand: RedlockChaosError | undefined,
+  unfitError: RedlockChaosError | undefined,
 ): Promise<number> => {
   const commandRuns = record.runs;
   const { runs, shard } = commandRuns;
@@ -106,10 +106,10 @@ const conclude = async (
   const codes = stopped ? runs.map(({ exitCode }) => exitCode) : baseline.exitCodes(commandRuns, say);
   // With `--shard`, another part may measure what this one could not.
   if (!stopped && !shard) codes.push(...unmeasuredLimits(flags.threshold ?? [], runs, say));
-  const failure = stopped ?? unmetDemand;
+  const failure = stopped ?? unfitError;
   if (failure) codes.push(failure.exitCode);
   const reportExitCodes = await output.finish({ ...commandRuns, ...(failure && { failure: failure.message }) });
-  if (unmetDemand) say(unmetDemand.sentence);
+  if (unfitError) say(unfitError.sentence);
   const unwanted = flags.folders === 'failed' ? runs.filter((run) => testStatusOf(run) === 'passed') : [];
   for (const { folder, tries = [] } of unwanted)
     for (const one of [folder, ...tries.map((other) => other.folder)]) rmSync(one, { recursive: true, force: true });

@@ -83,11 +83,11 @@ describe('a pair that turns out unfit after planning', () => {
     isUnfit: (pair: Pair) => boolean,
     error: RedlockChaosError = new InfrastructureError('missing'),
   ): Promise<boolean> => {
-    const { cells, demands } = await cellsOf({ ...DEFAULTS, ...flags }, SCENARIOS);
+    const { cells, maySkip } = await cellsOf({ ...DEFAULTS, ...flags }, SCENARIOS);
     const pairs = cells.map(pairOf);
     const unfit = pairs.filter(isUnfit).map((pair) => ({ ...pair, error }));
     expect(unfit).not.toEqual([]);
-    return fatalError(demands, pairs, unfit) !== undefined;
+    return fatalError(maySkip, pairs, unfit) !== undefined;
   };
 
   it.each([

@@ -15,7 +15,7 @@ import { usersServersIn } from '../external-servers/external-servers.ts';
 import { ALL, type RunFlags, trialsOf } from '../run-flags.ts';
 import { chooseScenarios } from './choose-scenarios.ts';
 import { type Cell, overridesOf, type Selection, seedOf, withExpectation } from './selection.ts';
-import { demandsOfPlanning, demandsOfRunning, fatalError, pairOf, type Request, type UnfitPair } from './unfit-pairs.ts';
+import { fatalError, maySkipAfterPlanning, maySkipInPlanning, pairOf, type Request, type UnfitPair } from './unfit-pairs.ts';
 
 /** With `all`, `--work` changes only this scenario. */
 const WORK_SCENARIO = 'long-work';
@@ -61,17 +61,15 @@ export const cellsOf = async (flags: RunFlags, catalogue: readonly Scenario[], p
     named,
     files: named.filter((scenario) => !catalogue.includes(scenario)),
     isList: scenarios.length > 1 || (namedLocks?.length ?? 0) > 1,
-    hasOwnLocks: !namedLocks,
+    namesLocks: namedLocks !== undefined,
     isOnExternalServers: usersServers?.kind === 'external',
   };
-  const planned = cells.map(pairOf);
-  const pairs = [...planned, ...skipped];
-  const error = fatalError(demandsOfPlanning(request, pairs), pairs, skipped);
+  const error = fatalError(maySkipInPlanning(request), cells.map(pairOf), skipped);
   if (error) throw error;
   return {
     cells,
     skipped,
-    demands: demandsOfRunning(request, planned),
+    maySkip: maySkipAfterPlanning(request),
     infra: flags.infra,
     usersServers,
     composeFile: flags.composeFile,

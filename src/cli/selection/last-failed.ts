@@ -52,7 +52,7 @@ export const onlyRuns = (selection: Selection, runs: readonly NamedRun[]): Selec
   const isRun = ({ scenario, lock }: Pair, run: NamedRun): boolean => scenario.name === run.scenario && lock === run.lock;
   const cells = selection.cells.filter((cell) => runs.some((run) => isRun(pairOf(cell), run)));
   const missing = runs.find((run) => !cells.some((cell) => isRun(pairOf(cell), run)));
-  if (!missing) return { ...selection, cells, skipped: [], demands: cells.map(pairOf) };
+  if (!missing) return { ...selection, cells, skipped: [], maySkip: () => false };
   throw new UsageError(`--last-failed: ${missing.scenario} on ${missing.lock} cannot run any more`, {
     hint: selection.skipped.find((pair) => isRun(pair, missing))?.error.message ?? 'Run all again, without --last-failed.',
   });

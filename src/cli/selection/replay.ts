@@ -74,5 +74,5 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const plan = planRun(scenario, lock, overrides, seedOf(seed, 1, trialsOf(flags)));
   const composeFile = flags.composeFile ?? recorded.composeFile;
   const cells = [{ plan, overrides, seed }];
-  return { cells, skipped: [], demands: [{ scenario }], infra, usersServers, composeFile };
+  return { cells, skipped: [], maySkip: () => true, infra, usersServers, composeFile };
 };

@@ -7,7 +7,7 @@ import type { Overrides } from '../../run/planning/overrides.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import type { UsersServers } from '../../run/testbed/users-servers.ts';
 import type { Infra, RunFlags } from '../run-flags.ts';
-import type { Demand, UnfitPair } from './unfit-pairs.ts';
+import type { MaySkip, UnfitPair } from './unfit-pairs.ts';
 
 /** A scenario on a lock: it is run once for each trial. */
 export interface Cell {
@@ -29,7 +29,7 @@ export const withExpectation = (cell: Cell, expect: Expectation): Cell => ({
 export interface Selection {
   readonly cells: readonly Cell[];
   readonly skipped: readonly UnfitPair[];
-  readonly demands: readonly Demand[];
+  readonly maySkip: MaySkip;
   readonly infra: Infra;
   readonly usersServers: UsersServers | undefined;
   /** The compose file that replaces the built-in one. */

@@ -1,15 +1,6 @@
 /**
- * The policy for a scenario and a lock that cannot run together: the pair is skipped, unless that leaves a demand of the command without any run.
+ * Decides whether a scenario and a lock that cannot run together are skipped, or end the command.
  * A pair may turn out unfit when it is planned, when this machine is checked, or while it runs.
- *
- * | the scenario is              | it does not fit the lock | the machine lacks a program |
- * |------------------------------|--------------------------|-----------------------------|
- * | the only one, with one lock  | ends the command         | ends the command            |
- * | a file that was named        | ends it, if no lock fits | ends the command            |
- * | a built-in one, in a list    | skipped                  | ends the command            |
- * | part of `all`                | skipped                  | skipped                     |
- *
- * A command in which nothing is left to run always ends with an error.
  */
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -20,20 +11,17 @@ export interface Pair {
   readonly lock: string;
 }
 
+export const pairOf = ({ plan: { scenario, lock } }: { readonly plan: RunPlan }): Pair => ({ scenario, lock: lock.name });
+
 export interface UnfitPair extends Pair {
-  /** Its message is the reason for the skip. */
+  /** The reason for the skip. A UsageError means that the scenario does not fit the lock, any other that the machine lacks a program. */
   readonly error: RedlockChaosError;
   /** Replaces `error` if the pair ends the command. It lists all wrong names in the scenario's file. */
   readonly fileError?: RedlockChaosError | undefined;
 }
 
-/** The command must make at least one run that has these fields. */
-export interface Demand extends Partial<Pair> {
-  /** Only a machine that lacks a program fails this demand. A scenario that does not fit the lock is skipped. */
-  readonly ifItFits?: boolean;
-}
-
-const ANY_RUN: Demand = {};
+/** Whether the command may go on without this pair. `hasOtherLock`: its scenario still runs with another lock. */
+export type MaySkip = (pair: UnfitPair, hasOtherLock: boolean) => boolean;
 
 /** What a command line asks for. */
 export interface Request {
@@ -43,45 +31,35 @@ export interface Request {
   readonly files: readonly Scenario[];
   /** It has several scenarios or several locks, and so runs the pairs that fit. */
   readonly isList: boolean;
-  /** Its locks are the scenarios' own, since it names none. */
-  readonly hasOwnLocks: boolean;
+  /** Without named locks, each scenario runs its own locks, and adds known-broken ones. */
+  readonly namesLocks: boolean;
   readonly isOnExternalServers: boolean;
 }
 
-/** The demands while pairs are planned. One scenario needs all its own locks, except on external servers, which fit only some of them. */
-export const demandsOfPlanning = (
-  { files, isList, hasOwnLocks, isOnExternalServers }: Request,
-  pairs: readonly Pair[],
-): readonly Demand[] => (!isList && hasOwnLocks && !isOnExternalServers ? pairs : [ANY_RUN, ...files.map((scenario) => ({ scenario }))]);
+export const maySkipInPlanning =
+  ({ files, isList, namesLocks, isOnExternalServers }: Request): MaySkip =>
+  ({ scenario }, hasOtherLock) => {
+    // External servers fit only some of a scenario's own locks.
+    const needsAllOwnLocks = !isList && !namesLocks && !isOnExternalServers;
+    if (needsAllOwnLocks) return false;
+    return hasOtherLock || !files.includes(scenario);
+  };
 
-/** The demands on the pairs that were planned. A named scenario may lose only the known-broken locks that it adds by itself. */
-export const demandsOfRunning = ({ named, files, isList, hasOwnLocks }: Request, planned: readonly Pair[]): readonly Demand[] => [
-  ANY_RUN,
-  ...files.map((scenario) => ({ scenario })),
-  ...named.map((scenario) => ({ scenario, ifItFits: true })),
-  ...planned
-    .filter(({ scenario, lock }) => named.includes(scenario) && (!hasOwnLocks || scenario.locks.includes(lock)))
-    .map((pair) => ({ ...pair, ifItFits: isList })),
-];
+export const maySkipAfterPlanning =
+  ({ named, files, isList, namesLocks }: Request): MaySkip =>
+  ({ scenario, lock, error }, hasOtherLock) => {
+    if (!named.includes(scenario)) return true;
+    const isAddedBrokenLock = !namesLocks && !scenario.locks.includes(lock);
+    const lacksProgram = !(error instanceof UsageError);
+    if (lacksProgram) return isAddedBrokenLock && hasOtherLock;
+    if (files.includes(scenario) && !hasOtherLock) return false;
+    return isList || isAddedBrokenLock;
+  };
 
-export const pairOf = ({ plan: { scenario, lock } }: { readonly plan: RunPlan }): Pair => ({ scenario, lock: lock.name });
-
-/** A demand that names no scenario, or no lock, is met by any. */
-const meets = (pair: Pair, { scenario = pair.scenario, lock = pair.lock }: Demand): boolean =>
-  pair.scenario === scenario && pair.lock === lock;
-
-/** Any other error is the machine's. */
-const doesNotFit = ({ error }: UnfitPair): boolean => error instanceof UsageError;
-
-/** The error that ends the command, or undefined if all unfit pairs may be skipped. `pairs`: all pairs, including the unfit ones. */
-export const fatalError = (
-  demands: readonly Demand[],
-  pairs: readonly Pair[],
-  unfit: readonly UnfitPair[],
-): RedlockChaosError | undefined => {
-  const remaining = pairs.filter((pair) => !unfit.some((one) => meets(pair, one)));
-  const unmet = demands.filter((demand) => !remaining.some((pair) => meets(pair, demand)));
-  const fails = (pair: UnfitPair, demand: Demand): boolean => meets(pair, demand) && !(demand.ifItFits && doesNotFit(pair));
-  const fatal = unfit.find((pair) => unmet.some((demand) => fails(pair, demand)));
+/** The error that ends the command, or undefined if all unfit pairs are skipped. A command with nothing left to run always ends. */
+export const fatalError = (maySkip: MaySkip, planned: readonly Pair[], unfit: readonly UnfitPair[]): RedlockChaosError | undefined => {
+  const remaining = planned.filter((pair) => !unfit.some(({ scenario, lock }) => scenario === pair.scenario && lock === pair.lock));
+  const hasOtherLock = (pair: Pair): boolean => remaining.some(({ scenario }) => scenario === pair.scenario);
+  const fatal = unfit.find((pair) => remaining.length === 0 || !maySkip(pair, hasOtherLock(pair)));
   return fatal?.fileError ?? fatal?.error;
 };
