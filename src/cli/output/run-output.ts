@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
 import { failsOccasionally, type Reference } from '../../model/expectation.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { Runs } from '../../report/report.ts';
-import { hasScorecard, renderConclusion } from '../../report/terminal/conclusion.ts';
+import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import { clearReportFiles, type RequestedReport, requestedReports, writeJobSummary, writeReports } from './asked-reports.ts';
 import { say } from './output.ts';
@@ -35,13 +36,17 @@ interface OutputOptions {
   readonly aside: (write: () => void) => void;
 }
 
-/** The terminal's output while runs are made. With `--trials`, only unexpected results are reported in full. */
+/** The terminal's output while runs are made. */
 const liveReport = (
   { verbose, folders, updateBaseline, scenario = [] }: RunFlags,
   { trials, isCustomLock, aside }: OutputOptions,
 ): Pick<RunOutput, 'ran'> & { finish(made: CommandRuns): void } => {
-  const isScored = hasScorecard(isCustomLock, trials > 1);
   const occasional = new Set<string>();
+  const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
+    if (trials > 1) return testStatusOf(result) !== 'passed';
+    const endsWithScorecard = isCustomLock && !isOnlyCell;
+    return !endsWithScorecard;
+  };
   const printReport = async (result: RunResult): Promise<void> => {
     const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), { verbose });
     aside(() => print(`${report}\n`));
@@ -49,7 +54,7 @@ const liveReport = (
   return {
     async ran(result, { isOnlyCell, reference }) {
       if (failsOccasionally(reference?.expectation)) occasional.add(result.scenario);
-      if (isScored ? isOnlyCell : trials === 1 || !result.asExpected) await printReport(result);
+      if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
     finish(made) {
       const isPartial = made.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));

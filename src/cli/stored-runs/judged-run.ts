@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Judged } from '../../judge/check-history.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { judgedOutcome } from '../../run/conductor/outcome.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 
 /** Contains no current time, so that the same history always gives the same result. `path`: the history or its folder. */
@@ -12,16 +13,7 @@ export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined
   topology: begin?.topology ?? '',
   infra: begin?.infra ?? '',
   seed: begin?.seed ?? '',
-  verdict: judged.verdict,
-  expected: judged.expected,
-  asExpected: judged.asExpected,
-  ...(judged.accepted !== undefined && { accepted: judged.accepted }),
-  exitCode: judged.exitCode,
-  checks: judged.checks,
-  outcome: judged.outcome,
-  ...(judged.inShort !== undefined && { inShort: judged.inShort }),
-  ...(judged.mistakes && { mistakes: judged.mistakes }),
-  doubts: judged.doubts,
+  ...judgedOutcome(judged),
   phases: [],
   versions: { 'redlock-chaos': packageVersion() },
   images: {},

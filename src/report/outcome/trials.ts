@@ -3,6 +3,7 @@
 import { grouped } from '../../model/grouped.ts';
 import type { Millis } from '../../model/time.ts';
 import type { RunResult, Verdict } from '../../model/verdict.ts';
+import { testStatusOf } from './test-status.ts';
 import { type ViolationRate, violationRateOf } from './violation-rate.ts';
 
 export interface Trials {
@@ -11,7 +12,7 @@ export interface Trials {
   readonly count: number;
   /** The most frequent first. */
   readonly verdicts: readonly (readonly [verdict: Verdict, times: number])[];
-  /** How many came out as expected. */
+  /** How many came out as expected, and without an error. */
   readonly asExpected: number;
   readonly expected: string;
   readonly rate: ViolationRate;
@@ -31,7 +32,7 @@ export const asTrials = (results: readonly RunResult[]): Trials[] => {
       lock,
       count: runs.length,
       verdicts: countsOf(runs),
-      asExpected: runs.filter(({ asExpected }) => asExpected).length,
+      asExpected: runs.filter((run) => testStatusOf(run) === 'passed').length,
       expected,
       rate: violationRateOf(runs),
       took: median(runs.map(durationOf)),

@@ -66,7 +66,7 @@ export const verdictInWords = (run: RunResult): { readonly word: VerdictWord; re
   if (accepted !== undefined) return { word, remark: `${accepted} (${verdict})` };
   if (word === 'DATA SAFE') return { word, remark: 'two were inside, and no update was lost (violated, as expected)' };
   if (verdict !== 'violated') return { word, remark: isForeign ? '' : `(as expected of a lock on ${topologyInWords(topology)})` };
-  return { word, remark: isForeign ? '(violated, as expected)' : `${whyExpected(run)} (violated, as expected: exit 0)` };
+  return { word, remark: isForeign ? '(violated, as expected)' : `${whyExpected(run)} (violated, as expected: exit ${run.exitCode})` };
 };
 
 /** `NOT SAFE:` before a clause, `SAFE` before parentheses. */

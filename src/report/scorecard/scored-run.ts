@@ -31,6 +31,7 @@ const coverageInWords = ({ checks, outcome }: RunResult): string => {
 
 const whyOf = (result: RunResult, word: VerdictWord): string => {
   const { verdict, asExpected, inShort, failure } = result;
+  if (asExpected && failure !== undefined) return failure;
   if (word === 'DATA SAFE') return 'Two holders overlapped, and no update was lost.';
   if (verdict === 'violated') return inShort ?? reasonOf(result);
   if (failure !== undefined) return failure;

@@ -6,9 +6,6 @@ import { styleOf, type TerminalOptions } from '../text/style.ts';
 import { headlineLines, renderScorecard, type ScorecardOptions } from './scorecard.ts';
 import { renderSummary } from './summary.ts';
 
-/** A scorecard replaces the full reports of the runs. It cannot show how often a repeated run failed. */
-export const hasScorecard = (isCustomLock: boolean, hasTrials: boolean): boolean => isCustomLock && !hasTrials;
-
 /** Empty for a single run, whose report says it all, unless that run was only a repeat. */
 export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: ScorecardOptions, options: TerminalOptions): string => {
   const { runs, skipped, isRepeat } = made;
@@ -16,7 +13,8 @@ export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: 
   const headline = `${headlineLines(card, styleOf(options)).join('\n')}\n\n`;
   if (runs.length + skipped.length <= 1) return isRepeat && runs.length > 0 ? headline : '';
   const hasTrials = byScenarioAndLock(runs).size < runs.length;
-  if (hasScorecard(card.lock?.isCustom === true, hasTrials))
+  // A scorecard cannot show how often a repeated run failed.
+  if (card.lock?.isCustom && !hasTrials)
     return renderScorecard(card, { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial }, options);
   return `${renderSummary(runs, skipped, options)}${headline}`;
 };

@@ -1,8 +1,7 @@
 /** Makes one run: conducts it, judges its history from the file alone, removes the servers, and writes the result. */
 
-import { checkHistory, type Judged } from '../../judge/check-history.ts';
-import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
-import { BypassError, EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { checkHistory } from '../../judge/check-history.ts';
+import { BypassError } from '../../model/errors.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, millis, type Nanos, newOrigin } from '../../model/time.ts';
@@ -17,8 +16,8 @@ import { chooseMode, newProject, openRuntime } from '../testbed/choose-mode.ts';
 import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../testbed/deployment.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { Conductor } from './conductor.ts';
-import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
-import { machineLimitsIn } from './machine-limits.ts';
+import { createRunFolder, writeIn } from './folder.ts';
+import { outcomeOf } from './outcome.ts';
 import { writeRecipe } from './recipe.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
 
@@ -87,8 +86,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     onStarted: () => turn?.[Symbol.dispose](),
   });
 
-  const failures: unknown[] = [];
-  const fail = (error: unknown): void => void failures.push(error);
+  const runErrors: unknown[] = [];
   const { mode, publishAddress } = deployment;
   const runtime = await openRuntime(mode, {
     project,
@@ -96,10 +94,10 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     file: compose.path,
     say: progress.say,
     publishAddress,
-  }).catch(fail);
+  }).catch(addTo(runErrors));
   if (runtime) {
-    await conductor.run(runtime).catch(fail);
-    await conductor.keepLogs(runtime).catch(fail);
+    await conductor.run(runtime).catch(addTo(runErrors));
+    await conductor.keepLogs(runtime).catch(addTo(runErrors));
   }
 
   progress.doing('checking the history');
@@ -107,14 +105,14 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const judged = await checkHistory(folder.history);
   const checks = phase('checks', true, `${judged.events} lines`, judging, clock);
 
-  const keepsServers = keep === 'always' || (keep === 'on-failure' && (failures.length > 0 || !judged.asExpected));
+  const keepsServers = keep === 'always' || (keep === 'on-failure' && (runErrors.length > 0 || !judged.asExpected));
   const removing = clock.now();
-  const failedBefore = failures.length;
+  const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
-  else if (runtime) await removeServers(runtime, progress).catch(fail);
+  else if (runtime) await removeServers(runtime, progress).catch(addTo(removalErrors));
   // Last: until its Toxiproxy has ended, a delayed request of a contender may still write a key.
-  await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(fail);
-  const isRemoved = failures.length === failedBefore;
+  await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(addTo(removalErrors));
+  const isRemoved = removalErrors.length === 0;
   const removal = phase('removal', isRemoved, keepsServers ? 'kept' : isRemoved ? 'nothing left' : 'something is left', removing, clock);
 
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
@@ -126,7 +124,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     infra,
     seed,
     ...(trial !== undefined && { trial }),
-    ...outcomeOf(judged, failures, failedBefore > 0, folder),
+    ...outcomeOf(judged, runErrors, removalErrors, folder.logs),
     phases: [...phases, checks, removal],
     versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },
     images,
@@ -134,10 +132,15 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     folder: folder.path,
   };
   writeResult(result);
-  const bypass = failures.find((failure) => failure instanceof BypassError);
+  const bypass = [...runErrors, ...removalErrors].find((error) => error instanceof BypassError);
   if (bypass) throw bypass;
   return result;
 };
+
+const addTo =
+  (errors: unknown[]) =>
+  (error: unknown): void =>
+    void errors.push(error);
 
 /** The command of a custom lock may be long. */
 const inFileName = (name: string): string => name.replaceAll(/[^\w.-]+/g, '-').slice(0, 40);
@@ -150,26 +153,6 @@ const removeServers = async (runtime: Runtime, progress: RunProgress): Promise<v
   await runtime[Symbol.asyncDispose]();
 };
 
-/** `isCutShort`: the run ended early. Violations in its history are real, but it cannot show that the lock holds. */
-const outcomeOf = (judged: Judged, failures: readonly unknown[], isCutShort: boolean, folder: RunFolder) => {
-  const { verdict, expected, asExpected, accepted, exitCode, checks, outcome, inShort, mistakes, doubts } = judged;
-  const [failure] = failures;
-  const codes = [verdict === 'violated' ? exitCode : EXIT.asExpected, exitCodeOf(failure)];
-  return {
-    verdict: isCutShort && verdict === 'holds' ? 'inconclusive' : verdict,
-    expected,
-    asExpected: asExpected && failure === undefined,
-    ...(accepted !== undefined && failure === undefined && { accepted }),
-    exitCode: failure === undefined ? exitCode : combineExitCodes(codes),
-    checks,
-    outcome,
-    ...(inShort !== undefined && { inShort }),
-    ...(mistakes && { mistakes }),
-    doubts,
-    ...(failure !== undefined && { failure: [...failures.map(inWords), ...machineLimitsIn(folder.logs)].join('. ') }),
-  } satisfies Partial<RunResult>;
-};
-
 const phase = (name: Phase['name'], ok: boolean, summary: string, since: Nanos, clock: Clock): Phase => ({
   name,
   ok,
@@ -179,7 +162,3 @@ const phase = (name: Phase['name'], ok: boolean, summary: string, since: Nanos, 
 
 /** @throws InfrastructureError */
 export const writeResult = (result: RunResult): void => writeIn(result.folder, 'result.json', `${JSON.stringify(result, null, 2)}\n`);
-
-const exitCodeOf = (error: unknown): number => (error instanceof RedlockChaosError ? error.exitCode : EXIT.infrastructure);
-
-const inWords = (error: unknown): string => (error instanceof RedlockChaosError ? error.sentence : messageOf(error));

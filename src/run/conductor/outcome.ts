@@ -1,0 +1,47 @@
+/** Combines the judgement of a run's history with the errors that the run met. */
+import type { Judged } from '../../judge/check-history.ts';
+import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { machineLimitsIn } from './machine-limits.ts';
+
+/** An error in the run cuts it short. An error in the removal changes only the exit code, since the history was complete by then. */
+export const outcomeOf = (judged: Judged, runErrors: readonly unknown[], removalErrors: readonly unknown[], logs: string) => {
+  const outcome = runErrors.length > 0 ? cutShort(judgedOutcome(judged)) : judgedOutcome(judged);
+  const errors = [...runErrors, ...removalErrors];
+  if (errors.length === 0) return outcome;
+  const codeOfViolation = judged.verdict === 'violated' ? judged.exitCode : EXIT.asExpected;
+  return {
+    ...outcome,
+    exitCode: combineExitCodes([codeOfViolation, exitCodeOf(errors[0])]),
+    failure: [...errors.map(inWords), ...machineLimitsIn(logs)].join('. '),
+  };
+};
+
+/** The fields of a result that the history alone decides. */
+export const judgedOutcome = (judged: Judged) =>
+  ({
+    verdict: judged.verdict,
+    expected: judged.expected,
+    asExpected: judged.asExpected,
+    ...(judged.accepted !== undefined && { accepted: judged.accepted }),
+    exitCode: judged.exitCode,
+    checks: judged.checks,
+    outcome: judged.outcome,
+    ...(judged.inShort !== undefined && { inShort: judged.inShort }),
+    ...(judged.mistakes && { mistakes: judged.mistakes }),
+    doubts: judged.doubts,
+  }) satisfies Partial<RunResult>;
+
+type Outcome = ReturnType<typeof judgedOutcome>;
+
+/** Violations in a partial history are real, but it cannot show that the lock holds, or fails only as expected. */
+const cutShort = ({ accepted: _, ...outcome }: Outcome): Outcome => ({
+  ...outcome,
+  verdict: outcome.verdict === 'holds' ? 'inconclusive' : outcome.verdict,
+  asExpected: false,
+});
+
+const exitCodeOf = (error: unknown): number => (error instanceof RedlockChaosError ? error.exitCode : EXIT.infrastructure);
+
+const inWords = (error: unknown): string => (error instanceof RedlockChaosError ? error.sentence : messageOf(error));
