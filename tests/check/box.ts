@@ -2,7 +2,7 @@
  * Isolates end-to-end test files from each other. As root, each runs in a box: its own processes, temporary files and network, and a Docker engine
  * if it needs one. Without boxes, files share the machine and must run one at a time.
  */
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { engineAnswers } from '../../src/servers/runtime/docker/engine.ts';
@@ -10,6 +10,8 @@ import { type CommandResult, runCommand } from './run-command.ts';
 
 const BOX = new URL('box.sh', import.meta.url).pathname;
 const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL'];
+/** Debian's Consul links its own test helpers, which create this folder at every start, whatever TMPDIR says. */
+const CONSULS_FOLDER = '/tmp/consul-test';
 
 export interface BoxNeeds {
   /** The machine's network, for example to reach a registry. */
@@ -63,5 +65,10 @@ export class Boxes implements Disposable {
 
   [Symbol.dispose](): void {
     rmSync(this.folder, { recursive: true, force: true });
+    try {
+      rmdirSync(CONSULS_FOLDER);
+    } catch {
+      // Consul did not run, or another program has files in it.
+    }
   }
 }
