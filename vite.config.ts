@@ -32,6 +32,7 @@ const ENTRIES = [
   'src/locks/contender/main',
   'src/locks/contender/clock-steps',
   'src/cli/server-host/main',
+  'src/servers/tap-thread',
   'src/judge/logs/log-thread',
   'src/index',
 ];

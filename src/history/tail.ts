@@ -1,8 +1,10 @@
 /** Follows a growing file: each call returns the lines completed since the last call. */
 import { closeSync, openSync, readSync } from 'node:fs';
+import { TAP } from '../model/conversation.ts';
 import type { HistoryEvent } from '../model/event.ts';
 
 const CHUNK = 64 * 1024;
+const TAP_LINE = `{"writer":"${TAP}",`;
 
 export class Tail implements Disposable {
   readonly #fd: number;
@@ -16,6 +18,11 @@ export class Tail implements Disposable {
   /** The new lines of a history. Unreadable ones are skipped here; they are reported when the history is judged. */
   read(): HistoryEvent[] {
     return this.lines().flatMap(parse);
+  }
+
+  /** The same without the tap's lines, which are most of a history and are not even parsed. */
+  readWithoutTap(): HistoryEvent[] {
+    return this.lines().flatMap((line) => (line.startsWith(TAP_LINE) ? [] : parse(line)));
   }
 
   lines(): string[] {

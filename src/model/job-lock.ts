@@ -36,6 +36,9 @@ export const namesOfJob = (job: JobLine): string[] =>
 
 export const serverKeyOf = (lock: JobLock, job: JobLine): string => `${lock.prefix}${nameOfJob(lock, job)}${lock.suffix}`;
 
+/** Matches the keys of all jobs. */
+export const patternOf = ({ prefix, suffix }: JobLock): string => `${prefix}*${suffix}`;
+
 /** Every way in which one of these keys is named after the job, the likeliest first. */
 export const namingsIn = (keys: readonly string[], job: JobLine): JobLock[] =>
   NAMINGS.flatMap((naming) => {

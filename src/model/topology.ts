@@ -51,8 +51,8 @@ export const topologyInWords = (kind: string): string =>
 
 /** The servers as a lock sees them, through its contender's own links. */
 export interface LockServers {
-  /** The data nodes, by name, each through the contender's link. */
-  readonly nodes: readonly { readonly name: string; readonly address: Endpoint }[];
+  /** The data nodes, by name, each through the contender's link. `untapped`: the link without its tap, for requests that are not the lock's. */
+  readonly nodes: readonly { readonly name: string; readonly address: Endpoint; readonly untapped?: Endpoint }[];
   /** The sentinels, each through the contender's link. Empty without Sentinel. */
   readonly sentinels: readonly Address[];
   /** The ports by which sentinels know each other, in the same order. */

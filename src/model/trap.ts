@@ -43,7 +43,7 @@ export interface Trap {
   close(): Promise<void>;
   /**
    * For a trap that holds a request. The contender gets this error, and the request never arrives. `NOSCRIPT` is real: the server forgets its
-   * scripts, and the request goes on.
+   * scripts, and the request goes on. It lifts the trap.
    */
   fail(error: ServerError): Promise<void>;
   /** Passes on what it holds, in order, and ends the trap. It may be called at any time, and more than once. */

@@ -65,7 +65,7 @@ const connect = async (
   // On an unknown protocol, only the programs report who holds the lock.
   const isSeen = can(on, 'protocol');
   const shown = isSeen ? servers : [];
-  const links = new Map(contender.servers.nodes.map(({ name, address }) => [name, address]));
+  const links = new Map(contender.servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]));
   const linkedServers = shown.flatMap((server) => {
     const endpoint = links.get(server.name);
     return endpoint ? [{ ...server, endpoint }] : [];
@@ -93,7 +93,7 @@ const connect = async (
   const driver = open(await (traits && isFirst ? startWarm(start, contender.name, mayBeStarting) : start()));
   const otherHolders = open(new OtherHolders(contender.history, { self: contender.name, sameValue: traits?.sameValue ?? false }));
   const key = isSeen ? traits?.key : undefined;
-  const answering = isSeen || !traits ? [] : contender.servers.nodes.map(({ name, address }) => new AnsweringServer(name, address, clock));
+  const answering = isSeen || !traits ? [] : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
     driver,
     lookup,

@@ -43,7 +43,7 @@ export class OtherHolders implements AsyncDisposable {
   }
 
   #read(): void {
-    for (const event of this.#tail.read()) {
+    for (const event of this.#tail.readWithoutTap()) {
       if (event.type === 'invoke' && event.f === 'release' && event.writer !== this.#self) {
         const grant = this.#grants.get(event.token ?? '');
         if (grant) grant.hasEnded = true;

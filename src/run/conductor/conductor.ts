@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { isSelfDriven } from '../../model/custom-lock.ts';
 import { BypassError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { patternOf } from '../../model/job-lock.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { contenderNames, isLongWork, longestHold } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
@@ -19,7 +20,7 @@ import { clusterRequirements } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { contenderEnvironment, type Deployment, withUsersServers } from '../testbed/deployment.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
-import { LinkedVariables } from '../testbed/linked-variables.ts';
+import { LinkedVariables, namesOnlyPorts } from '../testbed/linked-variables.ts';
 import { type Task, Testbed, type TestbedOptions } from '../testbed/testbed.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { beginLineOf } from './begin-line.ts';
@@ -68,7 +69,7 @@ export class Conductor implements Disposable {
   readonly #servers: ClusterPlan;
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
-  /** Aborts when Toxiproxy or the ledger has failed, or a program has bypassed its link. */
+  /** Aborts when Toxiproxy, the tap or the ledger has failed, or a program has bypassed its link. */
   readonly #failure = new AbortController();
   #versions: RunDetails['versions'] = {};
   #images: RunDetails['images'] = {};
@@ -128,7 +129,6 @@ export class Conductor implements Disposable {
 
     progress.doing('contenders connecting');
     using variables = plan.topology === 'other' ? new LinkedVariables(this.#options.environment, runtime.project) : undefined;
-    await variables?.prepare(cluster);
     await bed.assign({ ...this.#taskOn(cluster), variables });
     this.#options.onStarted();
     const [key = this.#lockName] = this.#keys;
@@ -138,6 +138,7 @@ export class Conductor implements Disposable {
       key,
       cluster,
       contenders,
+      tap: bed.tap,
       history: this.#history,
       clock,
       seed,
@@ -157,9 +158,10 @@ export class Conductor implements Disposable {
     jobObserver?.end();
     await contenders.finish(STOP_LIMIT + longestHold(story));
     await observer.end();
+    const tapLines = await bed.tap.close();
     this.#failure.signal.throwIfAborted();
     await checkPatiently((limit) => cluster.checkServers(limit), ANSWER_LIMIT, runtime, serversOf(this.#servers));
-    this.#history.end(contenders.counts);
+    this.#history.end(contenders.counts, tapLines);
     const failed = contenders.failures[0];
     const summary = `${names.length} contenders, ${tally.grants} grants, ttl ${story.workload.ttl / 1_000} s`;
     this.#phase('workload', failed === undefined, summary, start);
@@ -201,12 +203,19 @@ export class Conductor implements Disposable {
     contenders: readonly string[],
     processOptions: Pick<TestbedOptions, 'clockSteps' | 'mayEnd'>,
   ): Promise<Testbed> {
-    const { plan, folder, deployment, origin, signal } = this.#options;
+    const { plan, folder, deployment, environment, origin, signal } = this.#options;
+    const jobLock = plan.lock.customLock?.traits.jobLock;
     return Testbed.open({
       ...processOptions,
       runtime,
       servers: this.#servers,
       contenders,
+      tap: {
+        contenders,
+        keys: { exact: this.#keys, patterns: jobLock ? [patternOf(jobLock)] : [] },
+        onLocalhost: plan.topology === 'other' && namesOnlyPorts(environment, this.#history.begin.nodes),
+        onFailure: (error) => this.#failure.abort(error),
+      },
       history: this.#history,
       origin,
       signal,

@@ -1,5 +1,6 @@
 /** The history of one run, with its first and last line and a running count. */
 import type { HistoryWriter } from '../../history/writer.ts';
+import { TAP } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { LiveHistory, type LiveHistoryOptions } from '../testbed/live-history.ts';
@@ -23,13 +24,14 @@ export class RunHistory extends LiveHistory {
   }
 
   /** Writes the last line. `counted`: the number of lines that each contender reports. For one that has died, the lines in the file count. */
-  end(counted: ReadonlyMap<string, number>): void {
+  end(counted: ReadonlyMap<string, number>, tapLines: number): void {
     this.finish();
     const counts: { [writer: string]: number } = {
       ...Object.fromEntries(this.tally.lines),
       ...Object.fromEntries(counted),
       'conductor#1': this.writer.count + 1,
     };
+    if (tapLines > 0) counts[`${TAP}#1`] = tapLines;
     if (this.nemesisWriter.count > 0) counts['nemesis#1'] = this.nemesisWriter.count;
     this.writer.append({ type: 'end', counts }, this.clock.now());
   }

@@ -6,6 +6,7 @@ import { randomFrom } from '../../model/random.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import type { Step, Story } from '../../model/scenario.ts';
 import type { Clock, Millis, Nanos } from '../../model/time.ts';
+import type { TapControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { BypassDetector } from '../nemesis/bypass-detector.ts';
@@ -25,6 +26,7 @@ export interface StoryContext {
   readonly key: string;
   readonly cluster: Cluster;
   readonly contenders: Contenders;
+  readonly tap: TapControl;
   readonly history: RunHistory;
   readonly clock: Clock;
   readonly seed: string;

@@ -10,6 +10,7 @@ import { firstIssue } from '../../model/first-issue.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import type { Ability } from '../../model/topology.ts';
+import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { ActiveEffects } from './active-effects.ts';
 import type { ContenderControl } from './contender-control.ts';
@@ -18,6 +19,7 @@ import type { ContenderControl } from './contender-control.ts';
 export interface FaultContext {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
+  readonly tap: TapControl;
   readonly clock: Clock;
   /** Draws from the run's seed. */
   readonly random: () => number;

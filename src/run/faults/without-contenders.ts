@@ -29,6 +29,7 @@ const NO_CONTENDERS: ContenderControl = {
 export const withoutContenders = (cluster: Cluster, seed: string, signal: AbortSignal): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
+  tap: { setTrap: nobody },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),
   signal,

@@ -12,6 +12,7 @@ import { processOf } from '../../model/life.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
+import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { ActiveEffects } from '../faults/active-effects.ts';
 import { checkFault } from '../faults/catalogue.ts';
@@ -36,6 +37,7 @@ export interface NemesisOptions {
   readonly key: string;
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
+  readonly tap: TapControl;
   readonly watch: Watch;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
@@ -142,10 +144,11 @@ export class Nemesis {
   }
 
   get #faultContext(): FaultContext {
-    const { cluster, contenders, clock, random, signal, watch } = this.#options;
+    const { cluster, contenders, tap, clock, random, signal, watch } = this.#options;
     return {
       cluster,
       contenders,
+      tap,
       clock,
       random,
       signal,

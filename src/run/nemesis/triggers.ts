@@ -1,5 +1,6 @@
 /** Waits for the trigger of a step. */
 
+import { TAP } from '../../model/conversation.ts';
 import { pause, until } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
@@ -44,7 +45,7 @@ const matching =
   ({ type, by, key, held, f = 'acquire' }: Extract<Trigger, { on: 'event' }>, { holder, heldKey }: TriggerContext) =>
   (event: HistoryEvent): boolean => {
     const wanted = type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
-    if (!wanted || (event.type === 'gap' && event.program)) return false;
+    if (!wanted || event.writer === TAP || (event.type === 'gap' && event.program)) return false;
     const who = processOf(event.type === 'death' ? event.contender : event.writer);
     if (held && !(who !== holder && 'key' in event && event.key === heldKey)) return false;
     if (by !== undefined && who !== by) return false;

@@ -119,7 +119,7 @@ const findTraits = async (source: Source, options: OpaqueServerOptions): Promise
   const servers = { serverNames: serverNamesOf(usersServers), ...(sharesLinks(usersServers) && { sharesLinks: true as const }) };
   return {
     traits: { ...reported, ...servers, key, askedTtl, ...lease, sameValue: false, fenced },
-    linkUse: { usedServers: bed.meter.usedServers, workload, timeToGrant: millis(enter.at - began) },
+    linkUse: { usedServers: bed.usedServers, workload, timeToGrant: millis(enter.at - began) },
   };
 };
 

@@ -18,11 +18,11 @@ import { newProject, openRuntime } from '../testbed/choose-mode.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { contenderEnvironment, type Deployment, keyPrefixOf, withUsersServers } from '../testbed/deployment.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
-import { LinkedVariables } from '../testbed/linked-variables.ts';
+import { LinkedVariables, namesOnlyPorts } from '../testbed/linked-variables.ts';
 import { LiveHistory } from '../testbed/live-history.ts';
 import { Testbed } from '../testbed/testbed.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
-import { LinkMeter } from './link-meter.ts';
+import { serverNamesOf } from '../testbed/users-servers.ts';
 import { ServerInspector } from './server-inspector.ts';
 
 export interface PreflightOptions {
@@ -67,8 +67,10 @@ export class PreflightBed implements AsyncDisposable {
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
   #restartsPrograms = false;
-  /** Only in use on servers of an unknown protocol. */
-  readonly meter = new LinkMeter();
+  #tapFailure: InfrastructureError | undefined;
+  /** The links to these servers refuse connections. Must be set before `prepare`. */
+  blocked: ReadonlySet<string> = new Set();
+  /** All lines so far, including the tap's. It takes every key for a key of the lock. */
   readonly events: HistoryEvent[] = [];
 
   private constructor(runtime: Runtime, options: PreflightOptions) {
@@ -108,6 +110,12 @@ export class PreflightBed implements AsyncDisposable {
     return this.#inspector;
   }
 
+  /** The servers to which a copy has sent a byte. Toxiproxy cannot tell: it counts only closed connections, and our probes too. */
+  get usedServers(): ReadonlySet<string> {
+    this.#history.watch.look();
+    return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
+  }
+
   /** The keys and commands that were refused to a confined lock. */
   async refusedAccess(): Promise<readonly string[]> {
     return (await this.#inspector?.refusedAccess()) ?? [];
@@ -129,6 +137,14 @@ export class PreflightBed implements AsyncDisposable {
       runtime: this.#runtime,
       servers: withUsersServers(planCluster(compose, requirements), deployment),
       contenders: [FIRST_COPY],
+      tap: {
+        contenders: [FIRST_COPY, SECOND_COPY],
+        keys: { exact: [lockName], patterns: ['*'] },
+        onLocalhost: on === 'other' && namesOnlyPorts(environment, serverNamesOf(deployment.usersServers)),
+        onFailure: (error) => {
+          this.#tapFailure = error;
+        },
+      },
       history: this.#history,
       origin: this.#origin,
       signal,
@@ -141,11 +157,8 @@ export class PreflightBed implements AsyncDisposable {
     });
     this.#testbed = testbed;
     const { cluster } = testbed;
-    if (on === 'other') {
-      await this.meter.open(cluster.links);
-      this.#variables = new LinkedVariables(environment, this.#runtime.project);
-      await this.#variables.prepare({ links: this.meter.links, lockNodes: cluster.lockNodes });
-    }
+    if (on === 'other') this.#variables = new LinkedVariables(environment, this.#runtime.project);
+    await Promise.all(cluster.links.filter(({ to, ofContenders }) => ofContenders && this.blocked.has(to)).map((link) => link.disable()));
     this.#inspector = new ServerInspector(cluster, isConfined ? lockName : undefined);
     await this.#inspector.start();
     const confinedServersFor = (name: string): LockServers => {
@@ -164,7 +177,6 @@ export class PreflightBed implements AsyncDisposable {
       variables: this.#variables,
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
       ...(isConfined && { serversFor: confinedServersFor }),
-      ...(on === 'other' && { serversFor: (name: string) => this.meter.metered(cluster.serversFor(name)) }),
     });
   }
 
@@ -244,6 +256,7 @@ export class PreflightBed implements AsyncDisposable {
 
   async #failure(signal: AbortSignal): Promise<never> {
     for (;;) {
+      if (this.#tapFailure) throw this.#tapFailure;
       const [failure] = this.contenders.failures;
       if (failure !== undefined)
         throw new InfrastructureError(failure.replace(`${FIRST_COPY}: `, '').replace(`${SECOND_COPY}: `, 'second copy: '));
@@ -273,7 +286,6 @@ export class PreflightBed implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#inspector?.[Symbol.asyncDispose]();
     await this.#testbed?.[Symbol.asyncDispose]();
-    this.meter[Symbol.dispose]();
     await this.#runtime[Symbol.asyncDispose]();
     this.#history[Symbol.dispose]();
     this.#variables?.[Symbol.dispose]();

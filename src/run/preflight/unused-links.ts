@@ -14,9 +14,9 @@ const GRANT_MARGIN: Millis = 2_000;
 const HOLD_LIMIT: Millis = 60_000;
 
 /** Must be called after a grant. @throws BypassError */
-export const checkBytesWereSent = ({ meter }: PreflightBed, name: string, { environment }: PreflightOptions): void => {
-  if (meter.usedServers.size > 0) return;
-  const closed = meter.blocked.size === 0 ? '' : ` while its links to ${list([...meter.blocked])} were closed, and`;
+export const checkBytesWereSent = ({ usedServers, blocked }: PreflightBed, name: string, { environment }: PreflightOptions): void => {
+  if (usedServers.size > 0) return;
+  const closed = blocked.size === 0 ? '' : ` while its links to ${list([...blocked])} were closed, and`;
   throw new BypassError(`${name} got its lock${closed} without sending a byte over a link: no fault would reach it`, {
     hint: `Does it read ${list(Object.keys(environment)) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
   });
@@ -41,11 +41,11 @@ export const checkUnusedLinks = async (
 ): Promise<void> => {
   const { usersServers } = options.deployment;
   const unused = serverNamesOf(usersServers).filter((server) => !usedServers.has(server));
-  // Clients of these learn the addresses of their links from the servers, and go past the meter.
+  // Clients of these learn the addresses of their links from the servers, and go past the tap.
   if (unused.length === 0 || sharesLinks(usersServers) || usersServers?.kind === 'compose') return;
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
-  bed.meter.blocked = usedServers;
+  bed.blocked = usedServers;
   await bed.restartingPrograms(async () => {
     await bed.prepare(source, 'other', workload);
     await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
@@ -54,7 +54,7 @@ export const checkUnusedLinks = async (
     await endHold(bed, name, bed.lockName);
     checkBytesWereSent(bed, name, options);
   });
-  if (bed.meter.usedServers.size === 0)
+  if (bed.usedServers.size === 0)
     options.say(
       `${name} sent nothing to ${list(unused)} in the preflight. If it should have, check its variables: no fault reaches another address.`,
     );

@@ -11,10 +11,10 @@ import { until } from '../../model/deadline.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { withCluster } from '../../servers/cluster.fixture.ts';
-import { ActiveEffects } from '../faults/active-effects.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import { expectProof } from '../faults/expect-proof.fixture.ts';
 import type { FaultContext } from '../faults/fault.ts';
+import { withoutContenders } from '../faults/without-contenders.ts';
 import { Watch } from '../nemesis/watch.ts';
 import { Contenders } from './contenders.ts';
 import { assignCustomLock } from './environment.ts';
@@ -76,10 +76,7 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
       const next: FaultContext['next'] = (wanted, limit) => watch.next(wanted, limit, signal);
       // It measures its pauses only once it has read `go`.
       if (!customLock) await next((event) => event.type === 'exit', 30_000);
-      await use(
-        { cluster, contenders, clock, random: () => 0, signal, holder: 'c1', votesOf: () => [], activeEffects: new ActiveEffects(), next },
-        contenders,
-      );
+      await use({ ...withoutContenders(cluster, 'test', signal), contenders, clock, random: () => 0, holder: 'c1', next }, contenders);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

@@ -3,14 +3,10 @@
  * path of a copy of that file, in which the addresses are filled in too. All other braces stay as they are.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
-import type { Cluster } from '../../servers/cluster.ts';
-import type { Link } from '../../servers/links/links.ts';
-import { Relay } from '../../servers/relay.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -18,10 +14,6 @@ type Variables = Readonly<Record<string, string>>;
 interface NamedAddress {
   readonly name: string;
   readonly address: Address;
-}
-
-interface LinkedServers extends Pick<Cluster, 'lockNodes'> {
-  readonly links: readonly Pick<Link, 'address' | 'ofContenders'>[];
 }
 
 const NAME = /\{([\w.-]+)\}/g;
@@ -87,36 +79,25 @@ export const checkVariables = (variables: Variables, names: readonly string[]): 
   });
 };
 
+/** A program that gets only ports expects them on 127.0.0.1, where local links are not. */
+export const namesOnlyPorts = (variables: Variables, names: readonly string[]): boolean => {
+  const used = usedNames(variables, names);
+  return used.length > 0 && used.every((name) => /(^|\.)port$/.test(name));
+};
+
 export class LinkedVariables implements Disposable {
   readonly #variables: Variables;
   /** Files may have secrets, so they are in no run folder. */
   readonly #folder: string;
-  readonly #relays: Relay[] = [];
-  /** The address of each relay, by the port of its link. */
-  readonly #relayed = new Map<number, Address>();
 
   constructor(variables: Variables, project: string) {
     this.#variables = variables;
     this.#folder = makeTempFolder(project);
   }
 
-  /** A program that gets only ports expects them on 127.0.0.1, and local links have other addresses. So it gets a relay to each link. */
-  async prepare({ links, lockNodes }: LinkedServers): Promise<void> {
-    const used = usedNames(
-      this.#variables,
-      lockNodes.map(({ name }) => name),
-    );
-    if (used.length === 0 || !used.every((name) => /(^|\.)port$/.test(name))) return;
-    for (const { address } of links.filter(({ ofContenders }) => ofContenders)) {
-      const relay = new Relay({ connect: async () => ({ socket: connect(address.port, address.host) }) });
-      this.#relays.push(relay);
-      this.#relayed.set(address.port, await relay.listening());
-    }
-  }
-
   /** `nodes`: the contender's links. */
   of(contender: string, { nodes }: Pick<LockServers, 'nodes'>): Variables {
-    const values = valuesOf(nodes.map(({ name, address }) => ({ name, address: this.#relayed.get(address.port) ?? address })));
+    const values = valuesOf(nodes);
     const folder = join(this.#folder, contender);
     return Object.fromEntries(
       templatesIn(this.#variables).map(([name, value]) => {
@@ -131,7 +112,6 @@ export class LinkedVariables implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const relay of this.#relays) void relay[Symbol.asyncDispose]();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

@@ -3,6 +3,8 @@ import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { Origin } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
+import type { Tap, TapOptions } from '../../servers/links/tap/tap.ts';
+import { openTap, startTapThread } from '../../servers/open-tap.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
@@ -17,6 +19,8 @@ export interface TestbedOptions
   readonly servers: ClusterPlan;
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
+  /** Its `contenders` include those that start later. */
+  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onLocalhost' | 'onFailure'>;
   readonly history: LiveHistory;
   /** The origin of the history's clock. */
   readonly origin: Origin;
@@ -29,7 +33,7 @@ export interface TestbedOptions
 export interface Task extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload' | 'customLock'> {
   /** Contenders that make no attempt until their gate opens. */
   readonly waiting: readonly string[];
-  /** Replaces the addresses that a contender gets. Default: its own links. */
+  /** Replaces the addresses that a contender gets. Default: its own links. The tap is put in front of them. */
   readonly serversFor?: (contender: string) => LockServers;
   /** Variables of a custom lock with the addresses of a contender's links. */
   readonly variables?: Pick<LinkedVariables, 'of'> | undefined;
@@ -38,9 +42,11 @@ export interface Task extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' |
 export class Testbed implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
+  readonly tap: Tap;
   readonly #options: TestbedOptions;
 
-  private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster) {
+  private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster, tap: Tap) {
+    this.tap = tap;
     this.#options = options;
     this.contenders = contenders;
     this.cluster = cluster;
@@ -48,21 +54,33 @@ export class Testbed implements AsyncDisposable {
 
   /** Starts servers and contenders at the same time. @throws InfrastructureError naming a server that did not start */
   static async open(options: TestbedOptions): Promise<Testbed> {
-    const { runtime, servers, history, signal, doing } = options;
+    const { runtime, servers, history, origin, signal, doing } = options;
     const { writer, clock, watch } = history;
     const contenders = new Contenders({ ...options, project: runtime.project, writer, clock, onWrite: () => watch.look() });
+    let cluster: Cluster | undefined;
     try {
       for (const name of options.contenders) contenders.launch(name);
-      return new Testbed(options, contenders, await startCluster({ runtime, plan: servers, signal, doing }));
+      startTapThread();
+      cluster = await startCluster({ runtime, plan: servers, signal, doing });
+      const tap = await openTap(cluster, servers, { ...options.tap, history: history.file, origin, onWrite: () => watch.look() });
+      return new Testbed(options, contenders, cluster, tap);
     } catch (cause) {
       await contenders[Symbol.asyncDispose]();
+      await cluster?.[Symbol.asyncDispose]();
       throw cause;
     }
   }
 
   /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
-  async assign({ waiting, serversFor = (name) => this.cluster.serversFor(name), variables, customLock, ...task }: Task): Promise<void> {
+  async assign({
+    waiting,
+    serversFor: linksFor = (name) => this.cluster.serversFor(name),
+    variables,
+    customLock,
+    ...task
+  }: Task): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
+    const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && customLock?.source.kind !== 'module';
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> =>
@@ -89,6 +107,7 @@ export class Testbed implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.contenders[Symbol.asyncDispose]();
+    await this.tap[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();
   }
 }

@@ -58,6 +58,7 @@ export class Link {
    */
   readonly #placed = new Map<string, ToxiproxyToxic<unknown>>();
   readonly #outage: Outage;
+  readonly #switchListeners: ((accepts: boolean) => Promise<void>)[] = [];
   #upstream: string;
 
   constructor(plan: LinkPlan, address: Address, proxy: ToxiproxyProxy) {
@@ -182,9 +183,17 @@ export class Link {
     return this.#enable('redirecting', true);
   }
 
+  /** `listener` is awaited before the link refuses connections, and after it accepts them again. */
+  onSwitch(listener: (accepts: boolean) => Promise<void>): void {
+    this.#switchListeners.push(listener);
+  }
+
   async #enable(request: string, enabled: boolean): Promise<void> {
+    const announce = () => Promise.all(this.#switchListeners.map((listener) => listener(enabled)));
+    if (!enabled) await announce();
     const [{ listen }, upstream] = [this.#proxy, this.#upstream];
     await answerTo(`${request} ${this.name}`, this.#proxy.update({ enabled, listen, upstream }));
+    if (enabled) await announce();
   }
 }
 

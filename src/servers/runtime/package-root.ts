@@ -29,6 +29,7 @@ type ProgramName =
   | 'src/locks/contender/main'
   | 'src/locks/contender/clock-steps'
   | 'src/cli/server-host/main'
+  | 'src/servers/tap-thread'
   | 'src/judge/logs/log-thread';
 
 /** The built program, or its source through tsx (in tests). */

@@ -1,0 +1,135 @@
+/** One run's tap, in the tap's thread: its listeners, connections, watches and traps. */
+import type { Socket } from 'node:net';
+import type { MessagePort } from 'node:worker_threads';
+import { within } from '../../../model/deadline.ts';
+import { messageOf } from '../../../model/errors.ts';
+import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
+import type { Address, NodeRole } from '../../../model/topology.ts';
+import type { ServerError, TrapSpec } from '../../../model/trap.ts';
+import { Listener } from './listener.ts';
+import { LockKeys } from './lock-keys.ts';
+import type { Call, FromTap, Route, TapCalls, TapPlan } from './messages.ts';
+import type { KeyWatch, KindTap, OpenKindTap } from './protocol.ts';
+import { TapLog } from './tap-log.ts';
+import { TappedConnection } from './tapped-connection.ts';
+import { Traps } from './traps.ts';
+
+/** A run goes on without a watch that is not attached by then. */
+const ATTACH_LIMIT: Millis = 5_000;
+const CATCH_UP_LIMIT: Millis = 500;
+
+export type KindTaps = Readonly<Partial<Record<NodeRole, OpenKindTap>>>;
+
+class TapHost implements TapCalls {
+  readonly #kinds: KindTaps;
+  readonly #post: (message: FromTap) => void;
+  readonly #listeners: { readonly link: string; readonly listener: Listener }[] = [];
+  readonly #connections = new Set<TappedConnection>();
+  readonly #traps = new Traps(this.#connections);
+  readonly #watches: KeyWatch[] = [];
+  readonly #last = { connection: 0, request: 0 };
+  #log: TapLog | undefined;
+
+  constructor(kinds: KindTaps, post: (message: FromTap) => void) {
+    this.#kinds = kinds;
+    this.#post = post;
+  }
+
+  async open(plan: TapPlan): Promise<readonly Address[]> {
+    const clock = clockFrom(plan.origin);
+    const log = new TapLog({
+      file: plan.history,
+      clock,
+      mostBytes: plan.mostBytes,
+      onWrite: () => this.#post({ type: 'wrote' }),
+      onFailure: (error) => this.#post({ type: 'failed', error: messageOf(error) }),
+    });
+    this.#log = log;
+    const protocols = this.#openKinds(plan, log, clock);
+    for (const route of plan.routes) {
+      const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
+      const listener = await Listener.open(route.host, (client) => this.#accept(client, route, { protocol, log, clock }));
+      this.#listeners.push({ link: route.link, listener });
+    }
+    await within(ATTACH_LIMIT, 'the watches', Promise.all(this.#watches.map(({ attached }) => attached))).catch(() => {});
+    return this.#listeners.map(({ listener }) => listener.address);
+  }
+
+  /** @returns the protocol of each server that has one */
+  #openKinds({ servers: all, keys }: TapPlan, log: TapLog, clock: Clock): ReadonlyMap<string, KindTap['protocol']> {
+    const protocols = new Map<string, KindTap['protocol']>();
+    for (const open of new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []))) {
+      const servers = all.filter(({ role }) => this.#kinds[role] === open);
+      const kind = open({ servers, keys: new LockKeys(keys), clock, write: (line) => log.add(line) });
+      if (kind.watch) this.#watches.push(kind.watch);
+      for (const { name } of servers) protocols.set(name, kind.protocol?.bind(kind));
+    }
+    return protocols;
+  }
+
+  #accept(client: Socket, route: Route, shared: { protocol: KindTap['protocol']; log: TapLog; clock: Clock }): void {
+    this.#last.connection += 1;
+    const connection = new TappedConnection({
+      ...shared,
+      name: { by: route.by, node: route.node, connection: this.#last.connection },
+      client,
+      link: route.linkAddress,
+      newId: () => ++this.#last.request,
+      traps: this.#traps,
+      onGone: () => this.#connections.delete(connection),
+    });
+    this.#connections.add(connection);
+    if (this.#traps.closes(route)) connection.close();
+  }
+
+  async switchLink(name: string, accepts: boolean): Promise<void> {
+    for (const { listener } of this.#listeners.filter(({ link }) => link === name))
+      if (accepts) await listener.accept();
+      else listener.refuse();
+  }
+
+  setTrap(trap: number, spec: TrapSpec): void {
+    this.#traps.set(trap, spec, (request) => {
+      // The request's line precedes all that the nemesis does about it.
+      this.#log?.flush();
+      this.#post({ type: 'sprung', trap, request });
+    });
+  }
+
+  closeTrap(trap: number): void {
+    this.#traps.close(trap);
+  }
+
+  failTrap(trap: number, error: ServerError): void {
+    this.#traps.fail(trap, error);
+  }
+
+  liftTrap(trap: number): void {
+    this.#traps.lift(trap);
+  }
+
+  async close(): Promise<number> {
+    for (const { listener } of this.#listeners.splice(0)) listener.close();
+    const watches = this.#watches.splice(0);
+    await within(CATCH_UP_LIMIT, 'the last changes', Promise.all(watches.map((watch) => watch.caughtUp?.()))).catch(() => {});
+    const count = this.#log?.close() ?? 0;
+    for (const watch of watches) watch.close();
+    for (const connection of this.#connections) connection.close();
+    this.#traps.liftAll();
+    return count;
+  }
+}
+
+/** Serves one run until its port closes. */
+export const hostTap = (port: MessagePort, kinds: KindTaps): void => {
+  const post = (message: FromTap): void => port.postMessage(message);
+  const host = new TapHost(kinds, post);
+  port.on('message', async ({ id, method, parameters }: Call) => {
+    try {
+      post({ type: 'answer', id, value: await Reflect.apply(host[method], host, parameters) });
+    } catch (error) {
+      post({ type: 'answer', id, error: messageOf(error) });
+    }
+  });
+  port.once('close', () => void host.close());
+};

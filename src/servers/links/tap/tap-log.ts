@@ -1,0 +1,113 @@
+/** Writes the tap's lines into a history, within bounds. Lines wait for `flush`, so that several share one write. */
+import { closeSync, openSync } from 'node:fs';
+import { writeLine } from '../../../history/writer.ts';
+import { type ConversationLine, TAP } from '../../../model/conversation.ts';
+import type { Gap } from '../../../model/event.ts';
+import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
+
+/** The most that the tap adds to one history, in bytes. */
+const MOST_BYTES = 64 * 1_024 * 1_024;
+const LONGEST_TEXT = 160;
+/** Keys and entries are compared, so they get more room. */
+const LONGEST_NAME = 512;
+const TICK: Millis = 20;
+const STALL: Nanos = nanos(TICK + 50);
+
+export const bounded = (text: string, most = LONGEST_TEXT): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
+
+const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
+  if (line.type === 'request') return { ...line, text: bounded(line.text), shape: bounded(line.shape) };
+  if (line.type === 'reply') return { ...line, text: bounded(line.text) };
+  if (line.type !== 'change') return line;
+  const { key, entry, command, value } = line;
+  return {
+    ...line,
+    key: bounded(key, LONGEST_NAME),
+    ...(entry !== undefined && { entry: bounded(entry, LONGEST_NAME) }),
+    ...(command !== undefined && { command: bounded(command) }),
+    ...(value !== undefined && { value: bounded(value) }),
+  };
+};
+
+export interface TapLogOptions {
+  readonly file: string;
+  readonly clock: Clock;
+  /** Called at most once in each tick, if lines were written. */
+  readonly onWrite: () => void;
+  readonly onFailure: (error: unknown) => void;
+  readonly mostBytes?: number | undefined;
+}
+
+export class TapLog {
+  readonly #options: TapLogOptions;
+  readonly #fd: number;
+  readonly #timer: NodeJS.Timeout;
+  #waiting: string[] = [];
+  #count = 0;
+  #reported = 0;
+  #bytes = 0;
+  #state: 'recording' | 'full' | 'closed' = 'recording';
+  #lastActive: Nanos;
+
+  constructor(options: TapLogOptions) {
+    this.#options = options;
+    this.#fd = openSync(options.file, 'a');
+    this.#lastActive = options.clock.now();
+    this.#timer = setInterval(() => this.#tick(), TICK);
+  }
+
+  add(line: ConversationLine): void {
+    if (this.#state !== 'recording') return;
+    const now = this.#noticeStall();
+    if (this.#bytes < (this.#options.mostBytes ?? MOST_BYTES)) {
+      this.#append(line, now);
+      return;
+    }
+    this.#append({ type: 'tap-full' }, now);
+    this.#state = 'full';
+  }
+
+  #append(line: ConversationLine | Gap, at: Nanos): void {
+    this.#count += 1;
+    const text = JSON.stringify({ writer: TAP, incarnation: 1, seq: this.#count, at, ...withBoundedTexts(line) });
+    this.#bytes += Buffer.byteLength(text) + 1;
+    if (this.#waiting.push(text) === 1) queueMicrotask(() => this.flush());
+  }
+
+  /** Node.js 20 does not tell the processor time of a thread, so `cpu` is 0. @returns the time */
+  #noticeStall(): Nanos {
+    const [from, to] = [this.#lastActive, this.#options.clock.now()];
+    this.#lastActive = to;
+    if (to - from > STALL) this.#append({ type: 'gap', from, to, cpu: 0 }, to);
+    return to;
+  }
+
+  #tick(): void {
+    if (this.#state === 'recording') this.#noticeStall();
+    this.flush();
+    if (this.#reported < this.#count) this.#options.onWrite();
+    this.#reported = this.#count;
+  }
+
+  flush(): void {
+    if (this.#waiting.length === 0) return;
+    const lines = this.#waiting;
+    this.#waiting = [];
+    try {
+      writeLine(this.#fd, this.#options.file, lines.join('\n'));
+    } catch (error) {
+      this.#state = 'full';
+      this.#options.onFailure(error);
+    }
+  }
+
+  /** @returns the number of its lines */
+  close(): number {
+    if (this.#state === 'closed') return this.#count;
+    this.flush();
+    this.#state = 'closed';
+    clearInterval(this.#timer);
+    closeSync(this.#fd);
+    return this.#count;
+  }
+}

@@ -1,0 +1,162 @@
+/** One connection of a contender through the tap: it records the messages, and passes them to the link and back. */
+import { connect, type Socket } from 'node:net';
+import type { Clock } from '../../../model/time.ts';
+import type { Address } from '../../../model/topology.ts';
+import type { ServerError } from '../../../model/trap.ts';
+import { bursts } from './bursts.ts';
+import { Lane, type Piece } from './lane.ts';
+import type { ConnectionContext, KindTap, Protocol, Reply, Request } from './protocol.ts';
+import type { TapLog } from './tap-log.ts';
+
+type Side = 'client' | 'server';
+type ConnectionName = Pick<ConnectionContext, 'by' | 'node' | 'connection'>;
+
+const NO_BYTES = Buffer.alloc(0);
+
+/** What a connection asks and tells the traps. */
+export interface ConnectionTraps {
+  onRequest(connection: TappedConnection, piece: Piece<Request>, request: Request): void;
+  onReply(connection: TappedConnection, piece: Piece<Reply>, reply: Reply): void;
+  holds(connection: TappedConnection, piece: Piece<unknown>): boolean;
+}
+
+export interface TappedConnectionOptions {
+  readonly name: ConnectionName;
+  readonly client: Socket;
+  readonly link: Address;
+  readonly protocol: KindTap['protocol'];
+  readonly newId: () => number;
+  readonly log: TapLog;
+  readonly traps: ConnectionTraps;
+  readonly clock: Clock;
+  /** Called when both sockets have closed. */
+  readonly onGone: () => void;
+}
+
+export class TappedConnection {
+  readonly name: ConnectionName;
+  readonly #log: TapLog;
+  readonly #sockets: Readonly<Record<Side, Socket>>;
+  /** By the side that sends. */
+  readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
+  readonly #protocol: Protocol;
+  readonly #bursts: Protocol;
+  /** The sides whose bytes the protocol still reads. */
+  readonly #reads = { client: true, server: true };
+  #isOpen = true;
+
+  constructor({ name, client, link, protocol, newId, log, traps, clock, onGone }: TappedConnectionOptions) {
+    this.name = name;
+    this.#log = log;
+    const server = connect({ host: link.host, port: link.port, allowHalfOpen: true, noDelay: true });
+    this.#sockets = { client, server };
+    const shared = { isHeld: (piece: Piece<unknown>) => traps.holds(this, piece), beforeSend: () => log.flush() };
+    this.#lanes = {
+      client: new Lane<Request>({ ...shared, from: client, to: server, onPass: (piece) => this.#passRequest(piece) }),
+      server: new Lane<Reply>({ ...shared, from: server, to: client, onPass: (piece) => this.#passReply(piece) }),
+    };
+    const context: ConnectionContext = {
+      ...name,
+      newId,
+      toServer: (bytes, message) => {
+        const piece = { bytes, message };
+        this.#lanes.client.add(piece);
+        if (!message) return;
+        const { id, topic, text, shape, listens } = message;
+        log.add({ type: 'request', ...name, id, topic, text, shape, ...(listens && { listens }) });
+        traps.onRequest(this, piece, message);
+      },
+      toClient: (bytes, message) => {
+        const piece = { bytes, message };
+        this.#lanes.server.add(piece);
+        if (message) traps.onReply(this, piece, message);
+      },
+    };
+    this.#bursts = bursts(context, clock);
+    this.#protocol = protocol?.(context) ?? this.#bursts;
+    log.add({ type: 'connection', ...name, state: 'open' });
+    let openSockets = 2;
+    for (const side of ['client', 'server'] as const)
+      this.#sockets[side]
+        .on('data', (chunk: Buffer) => this.#read(side, chunk))
+        .on('end', () => this.#end(side, 'close'))
+        .on('error', () => this.#end(side, 'reset'))
+        .on('close', () => {
+          openSockets -= 1;
+          if (openSockets > 0) return;
+          this.#protocol.onClosed?.();
+          onGone();
+        });
+  }
+
+  #read(side: Side, chunk: Buffer): void {
+    const reader = this.#reads[side] ? this.#protocol : this.#bursts;
+    try {
+      if (side === 'client') reader.fromClient(chunk);
+      else reader.fromServer(chunk);
+    } catch {
+      this.#stopReading(side);
+      this.#stopReading('client');
+    }
+    if (!this.#reads.client && !this.#protocol.awaitsOwnReply?.()) this.#stopReading('server');
+    this.pass();
+  }
+
+  #stopReading(side: Side): void {
+    if (!this.#reads[side]) return;
+    this.#reads[side] = false;
+    const bytes = this.#protocol.unread(side);
+    if (bytes.length === 0) return;
+    if (side === 'client') this.#bursts.fromClient(bytes);
+    else this.#bursts.fromServer(bytes);
+  }
+
+  #end(side: Side, end: 'close' | 'reset'): void {
+    const bytes = this.#reads[side] ? this.#protocol.unread(side) : NO_BYTES;
+    this.#lanes[side].add({ bytes, message: undefined, end });
+    if (side === 'client') this.#recordClosed();
+    this.pass();
+  }
+
+  #passRequest({ message }: Piece<Request>): void {
+    if (message && message.topic !== 'burst') this.#protocol.onPassed?.(message);
+  }
+
+  #passReply({ message, end }: Piece<Reply>): void {
+    if (message) this.#log.add({ type: 'reply', ...this.name, ...message });
+    if (end) this.#recordClosed();
+  }
+
+  /** The connection is closed once the contender has closed it, or can see its end. */
+  #recordClosed(): void {
+    if (this.#isOpen) this.#log.add({ type: 'connection', ...this.name, state: 'closed' });
+    this.#isOpen = false;
+  }
+
+  get waitingRequests(): readonly Piece<Request>[] {
+    return this.#lanes.client.waiting;
+  }
+
+  /** Passes on what no trap holds. */
+  pass(): void {
+    this.#lanes.client.pass();
+    this.#lanes.server.pass();
+  }
+
+  errorsFor(request: Request): readonly ServerError[] {
+    return (this.#reads.client && this.#protocol.errorsFor?.(request)) || [];
+  }
+
+  /** `piece` must be held back, and `error` must be one of `errorsFor`. */
+  fail(piece: Piece<Request>, error: ServerError): void {
+    if (piece.message) piece.bytes = this.#protocol.fail?.(piece.message, piece.bytes, error) ?? piece.bytes;
+  }
+
+  /** Drops what is held back. */
+  close(): void {
+    this.#recordClosed();
+    this.#log.flush();
+    this.#sockets.client.destroy();
+    this.#sockets.server.destroy();
+  }
+}
