@@ -1,4 +1,5 @@
 /** A grant (a successful acquire) and the hold that follows it: what the lines read so far say about both. */
+import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
 import { type Nanos, nanos } from '../model/time.ts';
 
@@ -74,7 +75,7 @@ export interface Grant {
 }
 
 /** The time a contender spends in the critical section. */
-export interface Hold {
+export interface Hold extends Claim {
   readonly contender: string;
   readonly incarnation: number;
   readonly key: string;
@@ -88,7 +89,7 @@ export interface Hold {
   /** The last line that proves the contender inside: its own, or a `kill` line about it. */
   readonly certainLine: number;
   readonly certainAt: Nanos;
-  /** `open`: the history ends before the hold does. `death`: the contender died, or its `exit` is missing. */
+  /** `open`: it has not ended, or the history ends first. `death`: the contender died, or its `exit` is missing. */
   readonly end: 'open' | 'exit' | 'death';
   /** The contender left because the lock reported that it was lost. */
   readonly lossReported: boolean;

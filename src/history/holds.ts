@@ -1,5 +1,14 @@
-/** Follows grants and holds line by line: who was granted which key, until when, and how long each holder was certainly in the critical section. */
+/**
+ * Follows grants and holds line by line: who was granted which key, until when, and how long each holder was certainly in the critical section.
+ *
+ * An `enter` opens a hold. It is closed in one of four ways:
+ * - `#exit`: its contender writes `exit`. This is the only regular end.
+ * - `#death`: the conductor records the death of its contender.
+ * - `#closeAfterMissingLine`: a line of its contender is missing, which may have been the `exit`.
+ * - `#closeSuperseded`: its contender enters the same key again, so the `exit` is missing.
+ */
 
+import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
 import { endedIncarnation, incarnationName } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
@@ -10,6 +19,7 @@ import { type LostLock, LostLocks } from './lost-locks.ts';
 import { LastSign, OpenHold, type Position } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
+import { RunPeriods } from './run-periods.ts';
 import type { ServerState } from './server-state.ts';
 import { TidyMap } from './tidy-map.ts';
 
@@ -84,12 +94,18 @@ export class Holds {
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
 
+  /** Undefined unless the work is due once in each period. */
+  readonly periods: RunPeriods | undefined;
+
+  readonly #contract: Contract;
   readonly #selfDriven: boolean;
   readonly #servers: ServerState;
   readonly #lostLocks: LostLocks;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
     this.#ttl = begin.ttl;
+    this.#contract = begin.contract ?? MUTEX;
+    this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
     this.#selfDriven = begin.work ?? false;
     this.#servers = servers;
     this.#lostLocks = new LostLocks(begin, faults, servers);
@@ -98,6 +114,18 @@ export class Holds {
   /** The open holds of a key. */
   open(key: string): readonly Hold[] {
     return this.#keys.get(key)?.open ?? NONE;
+  }
+
+  /** The open holds that the contract forbids beside this one. */
+  rivalsOf(hold: Hold): readonly Hold[] {
+    return blockersOf(this.#contract, hold, this.open(hold.key));
+  }
+
+  /** Whether the open holds of a key leave room for one more. By default that one is exclusive. */
+  isFree(key: string, { shared }: Pick<Claim, 'shared'> = {}): boolean {
+    const open = this.open(key);
+    if (open.length === 0) return true;
+    return blockersOf(this.#contract, { shared, permits: open[0]?.permits, period: this.periods?.numberAt(this.#now) }, open).length === 0;
   }
 
   /** Holds without an end and operations without an outcome, as of the last line. */
@@ -119,25 +147,31 @@ export class Holds {
     // Without sequence numbers, a missing line cannot be noticed.
     const isNext = state.lastSeq === undefined || seq === 0 || seq === state.lastSeq + 1;
     state.lastSeq = seq;
-    const interrupted =
-      state.holds.size > 0 && (!isNext || type === 'enter')
-        ? this.#interrupt(state, isNext && type === 'enter' ? event.key : undefined)
-        : NONE;
+    const closed = isNext ? this.#closeSuperseded(state, event) : this.#closeAfterMissingLine(state);
     state.sign.markAlive(line, at);
     if (type !== 'gap' && type !== 'gate' && type !== 'exit') state.sign.markInside(line, at);
     const change = this.#change(state, event, line);
-    return interrupted.length > 0 ? { ...change, closed: interrupted } : change;
+    return closed.length > 0 ? { ...change, closed } : change;
   }
 
-  /**
-   * Ends open holds of a contender whose `exit` may be missing: all of them after a missing line, or the one with `key` when it enters that
-   * key again.
-   */
-  #interrupt(state: ContenderState, key: string | undefined): readonly Hold[] {
-    const interrupted = key === undefined ? [...state.holds.values()] : [state.holds.get(key)].filter((hold) => hold !== undefined);
-    for (const hold of interrupted) this.#close(state, hold, 'death', state.sign);
-    if (key !== undefined) state.supersededHold = interrupted[0] ?? state.supersededHold;
-    return interrupted;
+  /** The holds end at the contender's previous line. */
+  #closeAfterMissingLine(state: ContenderState): readonly Hold[] {
+    return this.#closeAll(state, state.sign);
+  }
+
+  /** The old hold ends at the contender's previous line. */
+  #closeSuperseded(state: ContenderState, event: HistoryEvent): readonly Hold[] {
+    const hold = event.type === 'enter' ? state.holds.get(event.key) : undefined;
+    if (!hold) return NONE;
+    this.#close(state, hold, 'death', state.sign);
+    state.supersededHold = hold;
+    return [hold];
+  }
+
+  #closeAll(state: ContenderState, where: Position): readonly Hold[] {
+    const holds = [...state.holds.values()];
+    for (const hold of holds) this.#close(state, hold, 'death', where);
+    return holds;
   }
 
   #change(state: ContenderState, event: HistoryEvent, line: number): HoldChange | undefined {
@@ -322,7 +356,8 @@ export class Holds {
   }
 
   #theftsBy(state: ContenderState, event: Outcome, invoked: InvokedOperation | undefined, line: number): HoldChange | undefined {
-    const owners = this.#keys.get(event.key)?.owners;
+    // A key with several holders has no one owner to steal it from.
+    const owners = hasOneHolder(this.#contract) ? this.#keys.get(event.key)?.owners : undefined;
     const stolen =
       invoked && event.answers && owners && event.key !== state.unownedKey ? owners.stolenBy(event, invoked.event.at, line) : [];
     return stolen.length > 0 ? { stolen } : undefined;
@@ -350,6 +385,7 @@ export class Holds {
       grant: grant?.op === event.op ? grant : undefined,
       keylessSince,
       selfReported: this.#isSelfReported,
+      period: this.periods?.numberAt(event.at),
     };
     // `selfReported`: such a program may fail in the middle of its work unnoticed, so only its `exit` proves that it was inside until then.
     const hold = new OpenHold(event, line, state.sign, context);
@@ -399,10 +435,7 @@ export class Holds {
     const name = endedIncarnation(event);
     const state = this.#contenders.get(name);
     this.#contenders.delete(name);
-    if (!state) return undefined;
-    const closed = [...state.holds.values()];
-    for (const hold of closed) this.#close(state, hold, 'death', { at: event.at, line });
-    return { closed };
+    return state && { closed: this.#closeAll(state, { at: event.at, line }) };
   }
 
   /** The last grant is included, since its holder may have left before the observation was written. */

@@ -34,6 +34,7 @@ interface EntryContext {
   readonly keylessSince: Nanos | undefined;
   /** The program reports its own `enter` and `exit`, and nothing else. */
   readonly selfReported: boolean;
+  readonly period: number | undefined;
 }
 
 export class OpenHold implements Hold {
@@ -43,6 +44,9 @@ export class OpenHold implements Hold {
   readonly op: number;
   readonly grant: Grant | undefined;
   readonly keylessSince: Nanos | undefined;
+  readonly shared: boolean | undefined;
+  readonly permits: number | undefined;
+  readonly period: number | undefined;
   readonly enterAt: Nanos;
   readonly enterLine: number;
   end: Hold['end'] = 'open';
@@ -58,10 +62,10 @@ export class OpenHold implements Hold {
   readonly #isProgram: boolean;
 
   constructor(
-    { writer, incarnation, key, op, at, program }: EventOf<'enter'>,
+    { writer, incarnation, key, op, at, program, shared, permits }: EventOf<'enter'>,
     line: number,
     sign: LastSign,
-    { grant, keylessSince, selfReported }: EntryContext,
+    { grant, keylessSince, selfReported, period }: EntryContext,
   ) {
     this.contender = writer;
     this.incarnation = incarnation;
@@ -69,6 +73,9 @@ export class OpenHold implements Hold {
     this.op = op;
     this.grant = grant;
     this.keylessSince = keylessSince;
+    this.shared = shared;
+    this.permits = permits;
+    this.period = period;
     this.enterAt = at;
     this.enterLine = line;
     this.endAt = at;

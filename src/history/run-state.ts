@@ -1,5 +1,6 @@
 /** The state of a run after each line of its history. It is kept once, and every check reads it. */
 
+import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type HoldChange, Holds } from './holds.ts';
@@ -33,6 +34,7 @@ const UNKNOWN_RUN: Begin = {
 export class RunState {
   readonly begin: Begin;
   readonly lock: LockModel;
+  readonly contract: Contract;
   readonly faults = new FaultSpans();
   readonly pauses = new Pauses();
   readonly servers: ServerState;
@@ -44,6 +46,7 @@ export class RunState {
   constructor(begin: Begin = UNKNOWN_RUN) {
     this.begin = begin;
     this.lock = lockModelOf(begin);
+    this.contract = begin.contract ?? MUTEX;
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
     this.holds = new Holds(begin, this.faults, this.servers);

@@ -1,5 +1,7 @@
 /** Validates a parsed line: every field that a checker relies on must have its type. */
+
 import { z } from 'zod';
+import { contractSchema } from '../model/contract.ts';
 import { CHANGES, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, REMOVALS } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
@@ -54,6 +56,7 @@ const begin = z.object({
   infra: z.string(),
   seed: z.string(),
   keys: z.array(z.string()),
+  contract: contractSchema.optional(),
   ttl: z.number().positive().optional(),
   session: z.number().positive().optional(),
   lockDelay: z.number().nonnegative().optional(),
@@ -81,7 +84,14 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     const { data } = begin.safeParse(value);
     return data !== undefined && decidingOf(data as ServersOfHistory) !== undefined;
   },
-  invoke: fields({ ...operation, token: optional(text), seen: optional(isTrue), value: optional(text), basis: optional(text) }),
+  invoke: fields({
+    ...operation,
+    token: optional(text),
+    shared: optional(isTrue),
+    seen: optional(isTrue),
+    value: optional(text),
+    basis: optional(text),
+  }),
   ok: fields({
     ...operation,
     token: optional(text),
@@ -94,7 +104,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   fail: fields({ ...operation, reason: text, answers, waits: optional(isTrue) }),
   info: fields({ ...operation, reason: text, since: optional(number), answers }),
-  enter: fields({ op: count, key: text, program: optional(isTrue) }),
+  enter: fields({ op: count, key: text, program: optional(isTrue), shared: optional(isTrue), permits: optional(count) }),
   exit: fields({ op: count, key: text, left: optional(isTrue), lost: optional(isTrue), leaseEnd: optional(number) }),
   inside: fields({ op: count, key: text }),
   gate: fields({ gate: oneOf('acquire', 'exit'), state: oneOf('waiting', 'passed'), early: optional(isTrue) }),

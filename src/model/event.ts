@@ -1,4 +1,5 @@
 /** The lines of a history, as written and as read. Field order on disk is that of `docs/history-format.md`. */
+import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
 import type { Expectation, Reference } from './expectation.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
@@ -31,6 +32,8 @@ export interface Begin {
   readonly infra: string;
   readonly seed: string;
   readonly keys: readonly string[];
+  /** What the lock promises. Absent for a mutex. */
+  readonly contract?: Contract;
   /** The lease asked for; absent for a lock without one. */
   readonly ttl?: Millis;
   /** For a lock without a ttl that ends with its owner's session: how long that session lasts without a sign of life. */
@@ -110,6 +113,8 @@ export interface Invoke {
   readonly key: string;
   /** extend and release: the token offered. */
   readonly token?: string;
+  /** acquire: the contender is a reader of a read-write lock. */
+  readonly shared?: true;
   /** extend: the lock did it by itself, and it was seen on the servers. */
   readonly seen?: true;
   /** write: the value offered to the ledger. */
@@ -169,6 +174,10 @@ export interface Enter {
   readonly key: string;
   /** The holder is a separate program, which may leave while its contender runs. Only `inside`, or an `exit` without `left`, proves that it stayed. */
   readonly program?: true;
+  /** The holder is a reader. */
+  readonly shared?: true;
+  /** A self-driven program reports that this key is a semaphore with so many permits. */
+  readonly permits?: number;
 }
 
 /** Written before release is sent, and after the ledger has answered. `op` is the acquire's. */

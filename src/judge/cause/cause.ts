@@ -82,13 +82,13 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   return { ...holders, ...causeWithGrants(finding, holders, facts) };
 };
 
-const causeWithoutGrants = ({ class: name, overlap: { first, second } }: OverlapFinding, facts: Facts): CauseWithoutGrants => {
-  for (const hold of [first, second]) {
+const causeWithoutGrants = ({ class: name, overlap: { inside, entering } }: OverlapFinding, facts: Facts): CauseWithoutGrants => {
+  for (const hold of [inside, entering]) {
     const entry = facts.ungrantedEntries.of(hold);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
   if (name === 'overrun') return { kind: 'late-entry' };
-  const { contender, keylessSince, enterAt } = first.keylessSince === undefined ? second : first;
+  const { contender, keylessSince, enterAt } = inside.keylessSince === undefined ? entering : inside;
   return keylessSince === undefined ? { kind: 'unrecorded' } : { kind: 'entry-without-key', contender, from: keylessSince, to: enterAt };
 };
 

@@ -52,7 +52,7 @@ export class Facts {
 
   readonly on: Handlers = {
     opened: (entering) => {
-      const rivals = this.run.holds.open(entering.key).filter((hold) => hold !== entering);
+      const rivals = this.run.holds.rivalsOf(entering);
       this.#hasIncident ||= rivals.length > 0;
       for (const hold of rivals) if (this.#detained.has(hold.contender)) this.prolonged.add(hold);
     },

@@ -23,11 +23,11 @@ const followsFault = (line: number | undefined, { faults }: Facts): boolean =>
 
 const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   const { class: name, cause, overlap } = finding;
-  const holds = [overlap.first, overlap.second];
+  const holds = [overlap.inside, overlap.entering];
   // The test provokes the overrun by long work, as others do by a fault.
   if (name === 'overrun' && (facts.run.begin.longWork || holds.some((hold) => facts.prolonged.has(hold)))) return true;
   // A fault may have caused the error, but not that the program treats it as a grant.
-  if (cause.kind === 'error-as-grant' || !followsFault(overlap.second.enterLine, facts)) return false;
+  if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) return false;
   // For self-driven programs and stolen keys, any earlier fault may be the cause.
   if (cause.kind === 'self-driven' || name === 'chained') return true;
   if (name === 'split-brain') return isSplitBrainByFault(finding, facts);
@@ -36,8 +36,9 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
 };
 
 /** Whether a fault made the servers lose the first holder's key, or replaced the server that had it. */
-const isSplitBrainByFault = ({ cause, overlap: { first, second } }: DiagnosedOverlap, facts: Facts): boolean => {
-  if (!hasHolders(cause)) return [first, second].every((hold) => hold.grant || haveServersChanged(attemptedAt(hold), hold.enterAt, facts));
+const isSplitBrainByFault = ({ cause, overlap: { inside, entering } }: DiagnosedOverlap, facts: Facts): boolean => {
+  if (!hasHolders(cause))
+    return [inside, entering].every((hold) => hold.grant || haveServersChanged(attemptedAt(hold), hold.enterAt, facts));
   if (wasKeyLostByFault(cause)) return true;
   const { earlier, later } = cause;
   const areNodesKnown = earlier.nodes.size > 0 && later.nodes.size > 0;

@@ -1,13 +1,20 @@
 /** Findings that carry the holds they are about. The holds stay inside the judge: a result has only the fields of `Finding`. */
+
 import type { Hold, LostLock } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
+import type { Crowd } from './overlap/crowd-tracker.ts';
 import type { HoldPair } from './overlap/overlap-tracker.ts';
 
-/** Two overlapping holds: `first` and `second` in the order of their entries, `earlier` and `later` in the order of their grants. */
+/**
+ * Two overlapping holds, each under two names. `inside` and `entering` follow the order of entries, which proves the overlap. `earlier` and `later`
+ * follow the order of grants, which explains it. The orders differ if a contender is delayed between its grant and its entry.
+ */
 export interface Overlap extends HoldPair {
   readonly earlier: Hold;
   readonly later: Hold;
+  /** For a semaphore: all holds that were inside. */
+  readonly crowd?: Crowd;
 }
 
 export interface OverlapFinding extends Finding {

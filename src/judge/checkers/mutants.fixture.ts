@@ -63,7 +63,7 @@ export const MUTANTS: readonly Mutant[] = [
   residue('a release has no time to arrive', 'const GRACE: Nanos = nanos(500);', 'const GRACE: Nanos = nanos(0);'),
   residue('a node cut off by a fault is blamed on the lock', '!this.#isHealthySince(node, done.since)', 'false'),
   residue('a key without a TTL is ignored', 'pttl === FOR_EVER &&', 'false &&'),
-  hanging('waiting for a holder counts as hanging', 'answered && holds.open(key).length === 0', 'answered'),
+  hanging('waiting for a holder counts as hanging', 'answered && holds.isFree(key)', 'answered'),
   hanging(
     'the whole attempt counts as time without a holder',
     'if (until - freeSince <= this.#limit || until - freeSince - this.#run.pauses.total(writer, freeSince, until) <= this.#limit) return;',

@@ -138,7 +138,7 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
       return describeSelfDriven(overlap, narrator);
     case 'late-entry':
       return [
-        narrator.facts.wasHit(contender, overlap.second.enterAt)
+        narrator.facts.wasHit(contender, overlap.entering.enterAt)
           ? `${contender} asked for the lock, was held up, and entered when its lease was over: nothing checked whether time was left.`
           : `${contender} got the lock, and began its work when the lease was over: nothing checked whether time was left.`,
         `By then ${overlap.later.contender} rightly had the lock.`,

@@ -9,7 +9,7 @@ const FAULTS_SHOWN = 3;
 export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string[] => {
   const { facts } = narrator;
   const [earlier, later] = [overlap.earlier.contender, overlap.later.contender];
-  const { key, enterAt: from } = overlap.second;
+  const { key, enterAt: from } = overlap.entering;
   const before = facts.faults.filter(({ injectAt }) => injectAt <= from);
   const holderFault = before.findLast(({ targets, healedAt }) => targets.includes(processOf(earlier)) && healedAt >= from);
   if (holderFault) {

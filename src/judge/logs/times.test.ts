@@ -1,7 +1,7 @@
 /** Times that leave out their zone, year or date can be misplaced by hours or months, which hides overlaps or invents them. */
 import { describe, expect, it } from 'vitest';
+import { parsePeriod } from '../../model/period.ts';
 import { answerOn } from './logs.fixture.ts';
-import { parsePeriod } from './time/calendar.ts';
 
 const between = (who: string, from: string, to: string): string[] => [
   `${from} ${who} acquired lock orders`,

@@ -1,9 +1,9 @@
 /** What the place of a line proves, and what its time does. The logs are in the short format. */
 import { describe, expect, it } from 'vitest';
+import { parsePeriod } from '../../model/period.ts';
 import { randomFrom } from '../../model/random.ts';
 import { isoDate, nanos } from '../../model/time.ts';
 import { answerOn, logFile, NOON, verdictOn, verdictOnLines } from './logs.fixture.ts';
-import { parsePeriod } from './time/calendar.ts';
 
 type Time = string | number | undefined;
 

@@ -19,9 +19,9 @@ const COMPARED = 50;
 export class OverlapSpans {
   readonly #pairs: (readonly [first: Hold, second: Hold])[] = [];
 
-  /** `second`: the hold that has just begun. `open`: all open holds of its key, with `second`. */
-  opened(second: Hold, open: readonly Hold[]): void {
-    for (const first of open.slice(-COMPARED)) if (first !== second) this.#pairs.push([first, second]);
+  /** `second`: the hold that has just begun. `rivals`: the open holds that should have kept it out. */
+  opened(second: Hold, rivals: readonly Hold[]): void {
+    for (const first of rivals.slice(-COMPARED)) this.#pairs.push([first, second]);
   }
 
   /** Only at the end of the history is it known how long each holder was certainly inside. */

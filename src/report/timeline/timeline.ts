@@ -67,7 +67,7 @@ export const buildTimeline = (events: Iterable<HistoryEvent>, before: readonly H
     const { granted, opened } = run.observe(event, index + 1) ?? {};
     if (opened) {
       allHolds.push(opened);
-      overlapSpans.opened(opened, run.holds.open(opened.key));
+      overlapSpans.opened(opened, run.holds.rivalsOf(opened));
     }
     waiting.observe(event, granted);
     pauses.observe(event);

@@ -51,7 +51,7 @@ export class HangingAttempts {
   #answered({ key, at }: Outcome, line: number): void {
     const { holds } = this.#run;
     const answered = holds.endedOperation;
-    if (answered && holds.open(key).length === 0) this.#check(answered, at, line);
+    if (answered && holds.isFree(key)) this.#check(answered, at, line);
   }
 
   /** Since when the key of this attempt has been free. */

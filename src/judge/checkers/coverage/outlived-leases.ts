@@ -32,8 +32,8 @@ export class OutlivedLeases {
   }
 
   closed(hold: Hold, line: number): void {
-    const { grant, key, certainAt, endAt, leaseEnd } = hold;
-    if (!this.#isTested || !grant || this.#holds.open(key).length > 0) return;
+    const { grant, certainAt, endAt, leaseEnd } = hold;
+    if (!this.#isTested || !grant || this.#holds.rivalsOf(hold).length > 0) return;
     if (leaseEnd !== undefined) {
       if (leaseEnd < endAt) this.#outlived(hold, line, [leaseEnd, endAt], 'at least ');
       return;

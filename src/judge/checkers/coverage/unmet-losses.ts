@@ -26,7 +26,7 @@ export class UnmetLosses {
   }
 
   lost(lock: LostLock, line: number): void {
-    if (this.#holds.open(lock.hold.key).length === 1) this.#open.set(lock.hold, { ...lock, line, leaseEnd: lock.grant.leaseEnd });
+    if (this.#holds.rivalsOf(lock.hold).length === 0) this.#open.set(lock.hold, { ...lock, line, leaseEnd: lock.grant.leaseEnd });
   }
 
   closed(hold: Hold): void {
@@ -54,7 +54,9 @@ export class UnmetLosses {
     if (this.#isAllowed) return [];
     const overlaps = before.flatMap(({ name, findings }) => (name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : []));
     if (overlaps.some((overlap) => overlap.class !== 'overrun')) return [];
-    const overlapping = new Set(overlaps.filter(isOverlap).flatMap(({ overlap }) => [overlap.first.enterLine, overlap.second.enterLine]));
+    const overlapping = new Set(
+      overlaps.filter(isOverlap).flatMap(({ overlap }) => [overlap.inside.enterLine, overlap.entering.enterLine]),
+    );
     const standstills = before.flatMap(({ name, findings }) => (name === 'liveness' ? findings.filter(({ counts }) => counts) : []));
     return this.#findings.all.filter(
       (finding) => !overlapping.has(finding.loss.hold.enterLine) && !standstills.some((standstill) => isDuring(finding, standstill)),

@@ -67,7 +67,7 @@ export class WorkCoverage implements Checker {
       this.#newWork.taken(hold);
     }
     // A copy that takes over work under way has tested its lock too. Where copies choose their keys, any grant shows that the servers answer.
-    const isTakeover = this.#run.holds.open(hold.key).some((other) => other !== hold);
+    const isTakeover = this.#run.holds.rivalsOf(hold).length > 0;
     if (isNew || isTakeover || this.#run.begin.lockPer === 'key') for (const fault of this.#faults) fault.tookNewWork(hold);
   }
 

@@ -14,13 +14,13 @@ import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
  */
 export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
-  const [first, second] = [processOf(earlier.contender), processOf(later.contender)];
+  const [earlierCopy, laterCopy] = [processOf(earlier.contender), processOf(later.contender)];
   const before = [later.enterAt - lease, later.enterAt] as const;
-  const delayed = Math.max(longestOf(faultsHoldingUp(second, run), ...before), run.pauses.longest(second, ...before));
+  const delayed = Math.max(longestOf(faultsHoldingUp(laterCopy, run), ...before), run.pauses.longest(laterCopy, ...before));
   if (delayed > (2 * lease) / 3) return 'undetermined';
   const inside = [earlier.enterAt, later.enterAt] as const;
-  if (longestOf(faultsHoldingUp(first, run), ...inside) > lease / 3) return 'overrun';
-  if (run.pauses.longest(first, ...inside) > lease / 3) return 'undetermined';
+  if (longestOf(faultsHoldingUp(earlierCopy, run), ...inside) > lease / 3) return 'overrun';
+  if (run.pauses.longest(earlierCopy, ...inside) > lease / 3) return 'undetermined';
   return hasRunOut(earlier, later, run) ? 'overrun' : 'split-brain';
 };
 
@@ -39,9 +39,9 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > tim
 /** On unknown servers, the lock may have ended if its holder was held up, or worked for long without renewing it. */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { session: timeout = Number.POSITIVE_INFINITY, renews } = run.lock;
-  const [first, second] = [processOf(earlier.contender), processOf(later.contender)];
+  const [earlierCopy, laterCopy] = [processOf(earlier.contender), processOf(later.contender)];
   const inside = [earlier.enterAt, later.enterAt] as const;
-  const faults = faultsHoldingUp(first, run);
+  const faults = faultsHoldingUp(earlierCopy, run);
   // Without a known lease, any fault may have ended the holder's connection, except for a slow network.
   const disconnecting = faults.filter(({ kind }) => !effectsOf(kind).delaysLinks);
   const isHeldUp = Number.isFinite(timeout)
@@ -49,7 +49,10 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     : longestOf(disconnecting, ...inside) > 0;
   if (isHeldUp) return 'overrun';
   // The later one may have been granted the lock first, and have been paused before it entered.
-  const paused = Math.max(run.pauses.longest(first, ...inside), run.pauses.longest(second, later.enterAt - timeout, later.enterAt));
+  const paused = Math.max(
+    run.pauses.longest(earlierCopy, ...inside),
+    run.pauses.longest(laterCopy, later.enterAt - timeout, later.enterAt),
+  );
   if (paused > timeout / 3) return 'undetermined';
   return !renews && mayHaveExpired(later.enterAt - earlier.enterAt, timeout) ? 'overrun' : 'split-brain';
 };

@@ -1,25 +1,24 @@
-/** Safety: no two certain holds of one key overlap. Order in the file proves an overlap; clocks only name its class. */
+/** Safety: no certain holds of one key overlap unless the contract allows it. Order in the file proves an overlap; clocks only name its class. */
 
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { hasOneHolder, permitsFor } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/expectation.ts';
-import { list, span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { DeferredJudgement } from '../deferred-judgement.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
+import { type Crowd, CrowdTracker, decidingPair, type OverlapKind } from './crowd-tracker.ts';
 import { FreePeriods } from './free-periods.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
+import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
 import { type HoldPair, type MorePairs, OverlapTracker } from './overlap-tracker.ts';
 import { OverrunExcuses } from './overrun-excuses.ts';
 
 /** A moved wall clock is recorded at most this much later. */
 const CLOCK_CHECK_DELAY: Nanos = nanos(1_000);
-
-/** `indeterminate`: it is not certain that the holds overlapped. `undetermined`: they did, but the class is not known. */
-type Kind = OverlapClass | 'indeterminate';
 
 const FINDINGS_KEPT = 100;
 
@@ -34,13 +33,15 @@ export class MutualExclusion implements Checker {
   readonly decides = 'safety';
   readonly #run: RunState;
   readonly #overrunExpected: boolean;
-  readonly #tracker = new OverlapTracker(
+  readonly #pairs = new OverlapTracker(
     (pair) => this.#ended.add(pair),
     (pairs) => this.#countMore(pairs),
   );
   /** Lines that explain an overlap may follow it, such as a stolen key or a moved wall clock. So it is judged after 500 more overlaps, or at the end. */
   readonly #ended = new DeferredJudgement<HoldPair>(500, (pair) => this.#judge(pair));
-  readonly #counts: Record<Kind, number> = {
+  readonly #crowds = new CrowdTracker((crowd) => this.#endedCrowds.add(crowd));
+  readonly #endedCrowds = new DeferredJudgement<Crowd>(500, (crowd) => this.#judgeCrowd(crowd));
+  readonly #counts: Record<OverlapKind, number> = {
     undetermined: 0,
     'expired-grant': 0,
     overrun: 0,
@@ -72,24 +73,38 @@ export class MutualExclusion implements Checker {
     return {
       ...this.#overrunExcuses.on,
       granted: (grant) => this.#freePeriods.granted(grant),
-      opened: (hold) => {
-        this.#holdCount += 1;
-        this.#tracker.opened(hold, this.#run.holds.open(hold.key));
+      opened: (hold) => this.#opened(hold),
+      closed: (hold) => {
+        this.#pairs.closed(hold);
+        this.#crowds.closed(hold);
       },
-      closed: (hold) => this.#tracker.closed(hold),
       clock: ({ at }) => {
         this.#clockMoves.push(at);
       },
     };
   }
 
-  #judge(pair: HoldPair): void {
-    const { first, second } = pair;
-    const certain = first.certainLine > second.enterLine;
-    const [earlier, later] = inGrantOrder(first, second, this.#freePeriods);
-    const kind: Kind = certain ? this.#classOf(earlier, later) : 'indeterminate';
-    const from = second.enterAt;
-    const to = Math.max(from, Math.min(first.certainAt, second.certainAt));
+  #opened(hold: Hold): void {
+    const { holds, contract } = this.#run;
+    const permits = permitsFor(contract, hold);
+    this.#holdCount += 1;
+    if (permits > 1) this.#crowds.opened(hold, holds.rivalsOf(hold), permits);
+    else this.#pairs.opened(hold, holds.open(hold.key));
+  }
+
+  #judgeCrowd(crowd: Crowd): void {
+    const pair = decidingPair(crowd, (one) => this.#kindOf(one));
+    if (pair) this.#judge(pair, crowd);
+  }
+
+  /** `crowd`: the holders of a semaphore that this pair stands for. */
+  #judge(pair: HoldPair, crowd?: Crowd): void {
+    const { inside, entering } = pair;
+    const [earlier, later] = inGrantOrder(inside, entering, this.#freePeriods);
+    const kind = this.#kindOf(pair);
+    const certain = kind !== 'indeterminate';
+    const from = entering.enterAt;
+    const to = Math.max(from, Math.min(inside.certainAt, entering.certainAt));
     const holds = [earlier, later] as const;
     const unfinished = this.#unfinished(holds);
     const excuse = this.#clockMovedDuring(holds, from) ? "the host's wall clock moved before it" : this.#excuseOf(kind, holds, to - from);
@@ -98,18 +113,20 @@ export class MutualExclusion implements Checker {
       this.#counted += 1;
       this.#longestNanos = Math.max(this.#longestNanos, to - from);
     } else if (this.#leavesDoubt(kind, holds)) this.#inconclusive += 1;
-    this.#report(kind, first.key, to - from, () => ({
+    this.#report(kind, inside.key, to - from, () => ({
       check: this.name,
       ...(kind !== 'indeterminate' && { class: kind }),
-      text: sentence(kind === 'indeterminate' && unfinished ? 'unfinished' : kind, earlier, later, from, to),
-      key: first.key,
+      text: crowd
+        ? crowdInWords(crowd, entering)
+        : pairInWords(kind === 'indeterminate' && unfinished ? 'unfinished' : kind, earlier, later, from, to),
+      key: inside.key,
       contenders: [earlier.contender, later.contender],
       from,
       to,
-      lines: [first.enterLine, second.enterLine, ...(certain ? [Math.min(first.certainLine, second.certainLine)] : [])],
+      lines: [inside.enterLine, entering.enterLine, ...(certain ? [Math.min(inside.certainLine, entering.certainLine)] : [])],
       counts: excuse === undefined,
       ...(excuse !== undefined && { why: excuse }),
-      overlap: { ...pair, earlier, later },
+      overlap: { ...pair, earlier, later, ...(crowd && { crowd }) },
     }));
   }
 
@@ -121,19 +138,23 @@ export class MutualExclusion implements Checker {
     return this.#clockMoves.some((at) => at >= since && at - CLOCK_CHECK_DELAY <= until);
   }
 
-  #classOf(earlier: Hold, later: Hold): OverlapClass {
-    return CLASSIFIERS[this.#run.lock.evidence](earlier, later, this.#run, this.#freePeriods);
+  #kindOf(pair: HoldPair): OverlapKind {
+    return pair.inside.certainLine > pair.entering.enterLine ? this.#classOf(pair) : 'indeterminate';
+  }
+
+  #classOf({ inside, entering }: HoldPair): OverlapClass {
+    return CLASSIFIERS[this.#run.lock.evidence](...inGrantOrder(inside, entering, this.#freePeriods), this.#run, this.#freePeriods);
   }
 
   /** Counts the overlaps of one hold beyond the first hundreds. They get the class of the last overlap that was judged. */
-  #countMore({ last: { first, second }, lines }: MorePairs): void {
-    const certain = lines.filter((line) => line < first.certainLine).length;
+  #countMore({ last, lines }: MorePairs): void {
+    const certain = lines.filter((line) => line < last.inside.certainLine).length;
     this.#counts.indeterminate += lines.length - certain;
-    if (certain > 0) this.#counts[this.#classOf(...inGrantOrder(first, second, this.#freePeriods))] += certain;
+    if (certain > 0) this.#counts[this.#classOf(last)] += certain;
   }
 
   /** An excused overlap makes the run inconclusive, unless the test's own fault must lead to it. */
-  #leavesDoubt(kind: Kind, holds: readonly Hold[]): boolean {
+  #leavesDoubt(kind: OverlapKind, holds: readonly Hold[]): boolean {
     // A death is always recorded after the lock that it frees can be granted again.
     if (kind === 'indeterminate' && holds.some(hasDied)) return this.#unfinished(holds) !== undefined;
     // A contender that a fault stopped inside its acquire cannot know when it was granted the lock.
@@ -148,7 +169,7 @@ export class MutualExclusion implements Checker {
   }
 
   /** Why an overlap does not count; undefined if it counts. */
-  #excuseOf(kind: Kind, holds: readonly [Hold, Hold], length: Nanos): string | undefined {
+  #excuseOf(kind: OverlapKind, holds: readonly [Hold, Hold], length: Nanos): string | undefined {
     const unfinished = this.#unfinished(holds);
     switch (kind) {
       case 'indeterminate':
@@ -168,7 +189,7 @@ export class MutualExclusion implements Checker {
   }
 
   /** `describe` is only called for findings that are reported. */
-  #report(kind: Kind, key: string, length: Nanos, describe: () => OverlapFinding): void {
+  #report(kind: OverlapKind, key: string, length: Nanos, describe: () => OverlapFinding): void {
     const name = `${kind} ${key}`;
     const reported = this.#reported.get(name) ?? { first: [], longest: undefined };
     this.#reported.set(name, reported);
@@ -181,9 +202,11 @@ export class MutualExclusion implements Checker {
 
   conclude() {
     this.#ended.judgeAll();
+    this.#endedCrowds.judgeAll();
     const reported = [...this.#reported.values()].flatMap(({ first, longest = [] }) => [...new Set([first, longest].flat())]);
-    const findings = reported.sort((one, other) => one.overlap.second.enterLine - other.overlap.second.enterLine);
+    const findings = reported.sort((one, other) => one.overlap.entering.enterLine - other.overlap.entering.enterLine);
     const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) => `${name} ${this.#counts[name]}`);
+    const { permits } = this.#run.contract;
     const verdict: CheckVerdict =
       this.#counted > 0 ? 'fail' : this.#inconclusive > 0 ? 'inconclusive' : this.#holdCount > 0 ? 'pass' : 'info';
     return {
@@ -193,11 +216,11 @@ export class MutualExclusion implements Checker {
         what: seen.length > 0 ? seen.join(', ') : 'holds compared',
         value:
           this.#counted > 0
-            ? `two holders${forSpan(0, this.#longestNanos)}`
+            ? `${permits ? `over ${permits}` : 'two'} holders${forSpan(0, this.#longestNanos)}`
             : this.#inconclusive > 0
               ? 'none that counts'
               : this.#holdCount > 0
-                ? `${this.#holdCount}, none overlap`
+                ? `${this.#holdCount}, ${permits ? `never over ${permits} at once` : hasOneHolder(this.#run.contract) ? 'none overlap' : 'none conflict'}`
                 : 'nobody was inside',
       },
       values: { holds: this.#holdCount, ...this.#counts, longestMillis: Math.round(this.#longestNanos / 1e6) },
@@ -207,35 +230,3 @@ export class MutualExclusion implements Checker {
 }
 
 const lengthOf = ({ from = 0, to = 0 }: Finding): Nanos => to - from;
-
-const hasDied = ({ end }: Hold): boolean => end === 'death';
-
-const MEANING: Readonly<Record<Kind | 'unfinished', string>> = {
-  undetermined: 'whether a lease had ended is not known',
-  'expired-grant': 'a lease had ended when it was granted',
-  overrun: 'the earlier lease had ended',
-  chained: "someone else had removed a holder's key",
-  'split-brain': 'both leases were running',
-  indeterminate: 'one of them was dying, or had left',
-  unfinished: 'one of them may have finished by then',
-};
-
-/** For locks without a ttl, which last until a release or the end of the owner's session. */
-const WITHOUT_LEASE: Readonly<Partial<Record<Kind | 'unfinished', string>>> = {
-  overrun: 'the earlier one had lost the lock',
-  'split-brain': 'both had been given the lock',
-};
-
-/** A history may lack times and grants. */
-const sentence = (kind: Kind | 'unfinished', earlier: Hold, later: Hold, from: Nanos, to: Nanos): string => {
-  const isLeaving = kind === 'indeterminate' && ![earlier, later].some(hasDied);
-  const intruder = kind === 'split-brain' ? [earlier, later].find(({ keylessSince }) => keylessSince !== undefined) : undefined;
-  const endless = earlier.grant?.firstLeaseEnd === Number.POSITIVE_INFINITY ? WITHOUT_LEASE[kind] : undefined;
-  const meaning =
-    kind === 'split-brain' && !earlier.grant && !later.grant
-      ? ''
-      : `: ${isLeaving ? 'one of them had left, or was about to' : intruder ? `${intruder.contender} had no key of its own` : (endless ?? MEANING[kind])}`;
-  return `${list([earlier.contender, later.contender])} were both inside ${earlier.key}${forSpan(from, to)}${meaning}.`;
-};
-
-const forSpan = (from: Nanos, to: Nanos): string => (to > from ? ` for ${span(from, to)}` : ' at once');

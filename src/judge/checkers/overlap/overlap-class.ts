@@ -24,27 +24,28 @@ export const inGrantOrder = (one: Hold, other: Hold, freePeriods: FreePeriods): 
 
 type Classifier = (earlier: Hold, later: Hold, run: RunState, freePeriods: FreePeriods) => OverlapClass;
 
-const classByGrants: Classifier = (earlier, later, run, freePeriods) => {
-  if (!earlier.grant || !later.grant) {
+const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => {
+  const [earlier, later] = [earlierHold.grant, laterHold.grant];
+  if (!earlier || !later) {
     if (run.lock.lease === undefined) return 'split-brain';
-    if (earlier.keylessSince === undefined && later.keylessSince === undefined) return 'undetermined';
+    if (earlierHold.keylessSince === undefined && laterHold.keylessSince === undefined) return 'undetermined';
     // Without time for an earlier lease, the contender entered without a grant, or its server lost the key.
-    return freePeriods.leaseBefore(earlier) === undefined ? 'split-brain' : 'overrun';
+    return freePeriods.leaseBefore(earlierHold) === undefined ? 'split-brain' : 'overrun';
   }
-  const [first, second] = [earlier.grant, later.grant];
   // One of them has no key. It is an intruder, unless it may have had an earlier lease and entered late.
-  if (isOneKey(first, second)) return [earlier, later].some((hold) => freePeriods.mayHaveHadLease(hold)) ? 'undetermined' : 'split-brain';
-  const entered = Math.max(earlier.enterAt, later.enterAt);
-  const possible = first.extensions.filter((extension) => mayHaveTakenEffect(extension, first, second, run));
-  const lostAt = run.lock.lease === undefined ? endWithoutLease(first, second, run) : Number.POSITIVE_INFINITY;
+  if (isOneKey(earlier, later))
+    return [earlierHold, laterHold].some((hold) => freePeriods.mayHaveHadLease(hold)) ? 'undetermined' : 'split-brain';
+  const entered = Math.max(earlierHold.enterAt, laterHold.enterAt);
+  const possible = earlier.extensions.filter((extension) => mayHaveTakenEffect(extension, earlier, later, run));
+  const lostAt = run.lock.lease === undefined ? endWithoutLease(earlier, later, run) : Number.POSITIVE_INFINITY;
   const shortest: LeaseCourse = {
     extensions: possible.filter(({ confirmed }) => confirmed),
-    endedAt: Math.min(lostAt, first.releaseInvokedAt ?? lostAt),
+    endedAt: Math.min(lostAt, earlier.releaseInvokedAt ?? lostAt),
   };
-  const longest: LeaseCourse = { extensions: possible, endedAt: Math.min(lostAt, first.releaseConfirmedAt) };
+  const longest: LeaseCourse = { extensions: possible, endedAt: Math.min(lostAt, earlier.releaseConfirmedAt) };
   // A pause during acquire, or an unconfirmed extension or release, makes the class undetermined only if it would change the class.
   const [firstClass, ...otherClasses] = (['earliest', 'latest'] as const).flatMap((when) => {
-    const decided = [first, second].map((grant): Decided => [grant, decisionOf(grant, when)]) as [Decided, Decided];
+    const decided = [earlier, later].map((grant): Decided => [grant, decisionOf(grant, when)]) as [Decided, Decided];
     return [shortest, longest].map((course) => classAsDecided(decided, course, entered));
   });
   return firstClass !== undefined && otherClasses.every((other) => other === firstClass) ? firstClass : 'undetermined';
@@ -60,13 +61,13 @@ export const CLASSIFIERS: Readonly<Record<Evidence, Classifier>> = {
  * Whether one observed key was taken for the key of both grants: its value, its servers and its expiry time are the same. Two different keys cannot
  * expire together, since the first one keeps others out until it is gone.
  */
-export const isOneKey = (first: Grant, second: Grant): boolean =>
-  first.token !== '' &&
-  first.token === second.token &&
-  first.until !== undefined &&
-  Math.abs(first.until - (second.until ?? Number.POSITIVE_INFINITY)) < EXPIRY_TOLERANCE &&
-  (first.keyGoneAt ?? Number.POSITIVE_INFINITY) > second.okAt &&
-  grantingNodes(first).some((node) => grantingNodes(second).includes(node));
+export const isOneKey = (earlier: Grant, later: Grant): boolean =>
+  earlier.token !== '' &&
+  earlier.token === later.token &&
+  earlier.until !== undefined &&
+  Math.abs(earlier.until - (later.until ?? Number.POSITIVE_INFINITY)) < EXPIRY_TOLERANCE &&
+  (earlier.keyGoneAt ?? Number.POSITIVE_INFINITY) > later.okAt &&
+  grantingNodes(earlier).some((node) => grantingNodes(later).includes(node));
 
 type Decided = readonly [Grant, GrantDecision];
 
@@ -76,50 +77,45 @@ interface LeaseCourse {
   readonly endedAt: Nanos;
 }
 
-const classAsDecided = (
-  [earlier, later]: readonly [Decided, Decided],
-  { extensions, endedAt }: LeaseCourse,
-  entered: Nanos,
-): OverlapClass => {
-  if ([earlier, later].some(([, { at, leaseEnd }]) => leaseEnd <= at)) return 'expired-grant';
-  const [first, { leaseEnd }] = earlier;
-  const [second, { at: secondGrantedAt }] = later;
+const classAsDecided = (decided: readonly [Decided, Decided], { extensions, endedAt }: LeaseCourse, entered: Nanos): OverlapClass => {
+  if (decided.some(([, { at, leaseEnd }]) => leaseEnd <= at)) return 'expired-grant';
+  const [[earlier, { leaseEnd }], [later, { at: laterGrantedAt }]] = decided;
   // If both write the same value, the observed key may belong to the other.
-  const { keyLiveAt = 0 } = first.token === second.token ? {} : first;
-  const firstExpiredAt = Math.max(keyLiveAt, leaseEndWith(extensions, secondGrantedAt, leaseEnd));
-  if (Math.min(endedAt, firstExpiredAt) <= secondGrantedAt) return 'overrun';
-  return [earlier, later].some(([{ thefts }]) => thefts.some((theft) => theft.at < entered)) ? 'chained' : 'split-brain';
+  const { keyLiveAt = 0 } = earlier.token === later.token ? {} : earlier;
+  const earlierExpiredAt = Math.max(keyLiveAt, leaseEndWith(extensions, laterGrantedAt, leaseEnd));
+  if (Math.min(endedAt, earlierExpiredAt) <= laterGrantedAt) return 'overrun';
+  return decided.some(([{ thefts }]) => thefts.some((theft) => theft.at < entered)) ? 'chained' : 'split-brain';
 };
 
-/** When a lock without a ttl ended by right, before the second grant. `Infinity` if it did not: then the lock failed. */
-const endWithoutLease = (first: Grant, second: Grant, run: RunState): Nanos => {
+/** When a lock without a ttl ended by right, before the later grant. `Infinity` if it did not: then the lock failed. */
+const endWithoutLease = (earlier: Grant, later: Grant, run: RunState): Nanos => {
   const { hiddenLease = Number.POSITIVE_INFINITY, session } = run.lock;
   // If a fault came before the first observation, the grant of a session is the last sight of its key.
-  const isSessionGrant = first.keySeenAt === undefined && session !== undefined && grantingNodes(first).length > 0;
-  const seenAt = isSessionGrant ? first.okAt : first.keySeenAt;
+  const isSessionGrant = earlier.keySeenAt === undefined && session !== undefined && grantingNodes(earlier).length > 0;
+  const seenAt = isSessionGrant ? earlier.okAt : earlier.keySeenAt;
   if (seenAt === undefined) return Number.POSITIVE_INFINITY;
-  if (first.start + hiddenLease <= second.okAt) return first.start + hiddenLease;
-  if (first.thefts.length > 0 || mayHaveForgotten(first.invokeLine, second.okLine, run)) return Number.POSITIVE_INFINITY;
+  if (earlier.start + hiddenLease <= later.okAt) return earlier.start + hiddenLease;
+  if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) return Number.POSITIVE_INFINITY;
   const hasEnded =
-    first.isSessionKey || isSessionGrant ? hasSessionEnded(first, second, seenAt, run) : hasConnectionEnded(first, second, run);
+    earlier.isSessionKey || isSessionGrant ? hasSessionEnded(earlier, later, seenAt, run) : hasConnectionEnded(earlier, later, run);
   return hasEnded ? seenAt : Number.POSITIVE_INFINITY;
 };
 
-const isHolderHit = ({ contender, invokeLine }: Grant, second: Grant, { faults, servers }: RunState): boolean =>
-  faults.hit([contender, ...linksOf(contender, servers.nodes)], invokeLine, second.okLine);
+const isHolderHit = ({ contender, invokeLine }: Grant, later: Grant, { faults, servers }: RunState): boolean =>
+  faults.hit([contender, ...linksOf(contender, servers.nodes)], invokeLine, later.okLine);
 
-const hasConnectionEnded = (first: Grant, second: Grant, run: RunState): boolean =>
-  first.keyGoneAt !== undefined && isHolderHit(first, second, run);
+const hasConnectionEnded = (earlier: Grant, later: Grant, run: RunState): boolean =>
+  earlier.keyGoneAt !== undefined && isHolderHit(earlier, later, run);
 
-const hasSessionEnded = (first: Grant, second: Grant, seenAt: Nanos, run: RunState): boolean => {
+const hasSessionEnded = (earlier: Grant, later: Grant, seenAt: Nanos, run: RunState): boolean => {
   const { session = 0 } = run.lock;
-  const isHit = isHolderHit(first, second, run);
+  const isHit = isHolderHit(earlier, later, run);
   // No session ends so early by itself.
-  if (!isHit && second.okAt - first.start <= session / 2) return false;
-  if (first.keyGoneAt !== undefined) return true;
-  // On a busy machine the next observation may come after the holder has left. Then the second grant shows that a held-up session had ended.
-  const isHeldUp = isHit || longestOf(serverFreezes(run), first.start, second.okAt) > session / 3;
-  return isHeldUp && seenAt < second.okAt && first.token !== second.token;
+  if (!isHit && later.okAt - earlier.start <= session / 2) return false;
+  if (earlier.keyGoneAt !== undefined) return true;
+  // On a busy machine the next observation may come after the holder has left. Then the later grant shows that a held-up session had ended.
+  const isHeldUp = isHit || longestOf(serverFreezes(run), earlier.start, later.okAt) > session / 3;
+  return isHeldUp && seenAt < later.okAt && earlier.token !== later.token;
 };
 
 /** A server that only stands still forgets nothing, though its sessions may end. Where replicas can take over, any fault may lose a key. */
@@ -136,15 +132,15 @@ const mayHaveForgotten = (fromLine: number, toLine: number, { faults, servers }:
  */
 const mayHaveTakenEffect = (
   { confirmed, answers }: LeaseExtension,
-  first: Grant,
-  second: Grant,
+  earlier: Grant,
+  later: Grant,
   { faults, servers }: RunState,
 ): boolean => {
-  const nodes = grantingNodes(first);
+  const nodes = grantingNodes(earlier);
   if (confirmed || nodes.length === 0) return true;
-  const granted = grantingNodes(second);
+  const granted = grantingNodes(later);
   const unlocked = (servers.isReplicatedQuorum && granted.length > 0 ? servers.nodes : granted).filter(
-    (node) => !faults.hit([node], first.invokeLine, second.okLine),
+    (node) => !faults.hit([node], earlier.invokeLine, later.okLine),
   );
   const said = new Map(answers.map((answer) => [answer.node, answer.said]));
   const mayHaveApplied = (node: string): boolean => {

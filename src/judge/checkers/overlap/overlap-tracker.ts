@@ -1,25 +1,27 @@
-/** Finds pairs of overlapping holds of one key. A pair is reported when both holds have ended, since a late line may still prove that a holder was inside. */
+/** Finds pairs of conflicting holds of one key. A pair is reported when both holds have ended, since a late line may still prove that a holder was inside. */
+
 import type { Hold } from '../../../history/holds.ts';
+import { conflicts } from '../../../model/contract.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 /** For each hold, this many overlapping holds are reported one by one. Later ones are only counted. */
 const PAIRS_REPORTED = 200;
 
-/** `second` entered before the `exit` of `first`. */
+/** Two holds in the order of their entries: `entering` began before the `exit` of `inside`. */
 export interface HoldPair {
-  readonly first: Hold;
-  readonly second: Hold;
-  /** The end of each hold's lease, with the extensions confirmed when `second` entered. */
+  readonly inside: Hold;
+  readonly entering: Hold;
+  /** The end of each hold's lease, with the extensions confirmed when `entering` began. */
   readonly leaseEnds: ReadonlyMap<Hold, Nanos | undefined>;
 }
 
-const pairOf = (first: Hold, second: Hold): HoldPair => ({
-  first,
-  second,
-  leaseEnds: new Map([first, second].map((hold) => [hold, hold.grant?.leaseEnd])),
+export const pairOf = (inside: Hold, entering: Hold): HoldPair => ({
+  inside,
+  entering,
+  leaseEnds: new Map([inside, entering].map((hold) => [hold, hold.grant?.leaseEnd])),
 });
 
-/** The overlapping holds of `last.first` that are only counted: the lines of their `enter`, in order. */
+/** The overlapping holds of `last.inside` that are only counted: the lines of their `enter`, in order. */
 export interface MorePairs {
   readonly last: HoldPair;
   readonly lines: readonly number[];
@@ -27,12 +29,12 @@ export interface MorePairs {
 
 interface TrackedHold {
   readonly hold: Hold;
-  /** Its pairs with holds that began during this one. */
-  readonly later: HoldPair[];
+  /** The pairs in which it is `inside`. */
+  readonly asInside: HoldPair[];
   /** The index of its first uncounted overlap in `enterLines`. */
   countedFrom: number | undefined;
-  /** Its pairs with ended holds that were open when this one began. */
-  readonly earlier: HoldPair[];
+  /** The pairs in which it is `entering`, and whose other hold has ended. */
+  readonly asEntering: HoldPair[];
 }
 
 class KeyTracker {
@@ -46,12 +48,13 @@ class KeyTracker {
     if (this.#reporting.size < this.holds.size) this.enterLines.push(hold.enterLine);
     else if (this.enterLines.length > 0) this.enterLines = [];
     for (const tracked of this.#reporting) {
-      tracked.later.push(pairOf(tracked.hold, hold));
-      if (tracked.later.length < PAIRS_REPORTED) continue;
+      if (!conflicts(tracked.hold, hold)) continue;
+      tracked.asInside.push(pairOf(tracked.hold, hold));
+      if (tracked.asInside.length < PAIRS_REPORTED) continue;
       tracked.countedFrom = this.enterLines.length;
       this.#reporting.delete(tracked);
     }
-    const tracked: TrackedHold = { hold, later: [], countedFrom: undefined, earlier: [] };
+    const tracked: TrackedHold = { hold, asInside: [], countedFrom: undefined, asEntering: [] };
     this.holds.set(hold, tracked);
     this.#reporting.add(tracked);
   }
@@ -91,13 +94,13 @@ export class OverlapTracker {
     const key = this.#keys.get(hold.key);
     const tracked = key?.close(hold);
     if (!key || !tracked) return;
-    for (const pair of tracked.earlier) this.#onPair(pair);
-    for (const pair of tracked.later) {
-      const stillOpen = key.holds.get(pair.second);
-      if (stillOpen) stillOpen.earlier.push(pair);
+    for (const pair of tracked.asEntering) this.#onPair(pair);
+    for (const pair of tracked.asInside) {
+      const stillOpen = key.holds.get(pair.entering);
+      if (stillOpen) stillOpen.asEntering.push(pair);
       else this.#onPair(pair);
     }
-    const last = tracked.later.at(-1);
+    const last = tracked.asInside.at(-1);
     if (last && tracked.countedFrom !== undefined && tracked.countedFrom < key.enterLines.length)
       this.#onMore({ last, lines: key.enterLines.slice(tracked.countedFrom) });
     if (key.holds.size === 0) this.#keys.delete(hold.key);

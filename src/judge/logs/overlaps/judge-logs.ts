@@ -1,6 +1,7 @@
 /** Judges logs that people have: recognises them, merges them, and finds overlapping holds. */
 
 import { UsageError } from '../../../model/errors.ts';
+import { EVER, type Period } from '../../../model/period.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import { mergeEvents } from '../events/merge.ts';
 import { LATE } from '../events/time-order.ts';
@@ -9,7 +10,7 @@ import { LogEvents, type LogStream, type LogSummary, type ReadOptions } from '..
 import { type LogReading, type ReadingOptions, readingsOf } from '../reading/log-reading.ts';
 import { canStartThreads, ThreadedLog } from '../reading/threaded-log.ts';
 import { isContested } from '../sources/log-source.ts';
-import { Calendar, EVER, type Period } from '../time/calendar.ts';
+import { Calendar } from '../time/calendar.ts';
 import { Chronology, type LogLine, type TimedLog } from '../time/chronology.ts';
 import type { Epoch } from '../time/log-times.ts';
 import { AnonymousRuns } from './anonymous-runs.ts';

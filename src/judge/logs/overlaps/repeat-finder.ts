@@ -1,7 +1,9 @@
 /** Finds work that was done twice in one period of the calendar, whether or not it overlapped. */
+
+import { type Period, periodOf } from '../../../model/period.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import type { LogEventType } from '../events/event-columns.ts';
-import { type Calendar, type Period, periodOf } from '../time/calendar.ts';
+import type { Calendar } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
 
 export interface Turn {

@@ -1,9 +1,9 @@
 /** Options that answer a question about logs, and a trial of them. */
 import { UsageError } from '../../../model/errors.ts';
+import { parsePeriod } from '../../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { type JudgedLogs, type JudgeLogsOptions, judgeLogs } from '../overlaps/judge-logs.ts';
 import type { AskedRoles } from '../reading/asked-roles.ts';
-import { parsePeriod } from '../time/calendar.ts';
 
 /** Options as they are typed. Each replaces the one of its name. */
 export interface Answer extends AskedRoles {

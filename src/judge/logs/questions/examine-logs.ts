@@ -1,6 +1,7 @@
 /** Judges logs, and works out what to ask if they leave the verdict open. */
 
 import type { Expectation } from '../../../model/expectation.ts';
+import { EVER } from '../../../model/period.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { quoteLines } from '../files/quote-lines.ts';
@@ -10,7 +11,6 @@ import type { LoggedHold } from '../overlaps/overlap-finder.ts';
 import { ASKED_CHANGES, namesMessages } from '../reading/asked-roles.ts';
 import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import { hasEvents } from '../sources/log-source.ts';
-import { EVER } from '../time/calendar.ts';
 import { logVerdict, possibleKeyOf, quotedLines } from '../verdict/log-verdict.ts';
 import { type Answer, ONE_LOCK, type Suggestion, trial, withAnswer } from './answers.ts';
 import { doubledMessages } from './doubled-messages.ts';

@@ -1,8 +1,9 @@
 /** Asks how often a job is due. A guessed period may show a repeat, and never leads to a pass. */
+
+import { parsePeriod } from '../../../model/period.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import type { RepeatFinder } from '../overlaps/repeat-finder.ts';
-import { parsePeriod } from '../time/calendar.ts';
 
 /** Stands in a printed command for the period that only the user knows. */
 export const UNSTATED_PERIOD = 'PERIOD';

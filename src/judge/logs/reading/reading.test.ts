@@ -1,8 +1,8 @@
 /** What a line's time, worker and meaning are taken from, and what must not be lost on the way. */
 import { describe, expect, it } from 'vitest';
+import { parsePeriod } from '../../../model/period.ts';
 import { isoDate } from '../../../model/time.ts';
 import { answerOn, NOON } from '../logs.fixture.ts';
-import { parsePeriod } from '../time/calendar.ts';
 
 const time = (second: number): string => isoDate(NOON + 1_000 * second);
 const timed = (...lines: readonly string[]): string[] => lines.map((line, second) => `${time(second)} ${line}`);

@@ -1,8 +1,8 @@
 /** Each known source, in lines as its program writes them. */
 import { describe, expect, it } from 'vitest';
+import { parsePeriod } from '../../../model/period.ts';
 import { isoDate } from '../../../model/time.ts';
 import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
-import { parsePeriod } from '../time/calendar.ts';
 import { KNOWN_SOURCES } from './known-sources.ts';
 import { hasEvents } from './log-source.ts';
 

@@ -1,11 +1,11 @@
 /** Says in words what was found in logs that people have. */
 
+import { EVER } from '../../../model/period.ts';
 import { duration, list, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
 import type { Disorder, JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { Doubt, LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
 import type { Repeat } from '../overlaps/repeat-finder.ts';
-import { EVER } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
 import type { Epoch } from '../time/log-times.ts';
 import { LONGEST_MESSAGE } from '../wording/field-values.ts';

@@ -1,6 +1,7 @@
 /** Comes to a verdict on logs that people have, in the form that a run's has. */
 
 import { type Expectation, OVERLAP_CLASSES } from '../../../model/expectation.ts';
+import { EVER } from '../../../model/period.ts';
 import { duration, list, plural } from '../../../model/phrases.ts';
 import { millis, nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding, Quote, RunResult } from '../../../model/verdict.ts';
@@ -9,7 +10,6 @@ import { writerOf } from '../files/log-files.ts';
 import type { JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
 import { NO_NAME, type Roles } from '../reading/roles.ts';
-import { EVER } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
 import { LogWords, WRITE_DATES } from './log-findings.ts';
 import { oneSided } from './one-sided-logs.ts';

@@ -1,11 +1,12 @@
 /** Says why no two workers can have met in these logs. Such logs earn no pass. */
+
+import { EVER } from '../../../model/period.ts';
 import { list } from '../../../model/phrases.ts';
 import { writerOf } from '../files/log-files.ts';
 import { ADDED } from '../formats/log-record.ts';
 import type { JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { LogReading } from '../reading/log-reading.ts';
 import { isThreadName, namesProcess } from '../reading/workers.ts';
-import { EVER } from '../time/calendar.ts';
 
 /** A known source or the user says which name is the lock's, so it is no token that is new for each hold. */
 const hasCertainNames = ({ wording, roles }: LogReading): boolean =>

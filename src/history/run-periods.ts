@@ -1,0 +1,25 @@
+/** Numbers the periods of a run whose work is due once in each. They follow the calendar in UTC. */
+import type { Begin } from '../model/event.ts';
+import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
+import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
+
+/** Timers may fire a moment early, and the wall clock is recorded in whole milliseconds. */
+const EARLY: Millis = 20;
+
+export class RunPeriods {
+  readonly period: Period;
+  readonly #wallAtOrigin: Millis;
+
+  constructor(period: Period, { startedAt }: Pick<Begin, 'startedAt'>) {
+    this.period = period;
+    this.#wallAtOrigin = Date.parse(startedAt) || 0;
+  }
+
+  numberAt(at: Nanos): number {
+    return periodOf(this.#wallAtOrigin + millis(at) + EARLY, this.period);
+  }
+
+  startOf(number: number): Nanos {
+    return nanos(startOfPeriod(number, this.period) - EARLY - this.#wallAtOrigin);
+  }
+}

@@ -1,0 +1,52 @@
+/** What a lock promises, and which holds break that promise. Runs and logs share it. */
+import { z } from 'zod';
+import type { Period } from './period.ts';
+
+/** Without any field the lock is a mutex. */
+export interface Contract {
+  /** A semaphore: this many holders may be inside at once. At least 2. */
+  readonly permits?: number;
+  /** A read-write lock: shared holds may overlap each other, and an exclusive hold may overlap none. */
+  readonly readWrite?: true;
+  /** A holder may take the lock again, and keeps it until its outer release. */
+  readonly reentrant?: true;
+  /** An election: the record stays while its holder changes, and a leader may leave without releasing it. */
+  readonly leader?: true;
+  /** The work is done once in each period. Holds of different periods may overlap. */
+  readonly oncePer?: Period;
+}
+
+export const MUTEX: Contract = {};
+
+export const contractSchema = z.object({
+  permits: z.number().int().min(2).optional(),
+  readWrite: z.literal(true).optional(),
+  reentrant: z.literal(true).optional(),
+  leader: z.literal(true).optional(),
+  oncePer: z.object({ length: z.number().positive(), words: z.string() }).optional(),
+});
+
+export const isMutex = (contract: Contract): boolean => Object.values(contract).every((promise) => promise === undefined);
+
+/** Whether a second holder is always a violation. Only then does the value of the lock's key identify its holder. */
+export const hasOneHolder = ({ permits, readWrite, oncePer }: Contract = MUTEX): boolean => !permits && !readWrite && !oncePer;
+
+/** What a hold or an attempt claims. The empty claim is exclusive. */
+export interface Claim {
+  readonly shared?: boolean | undefined;
+  /** The permits of its key, where a program reports them. They replace those of the contract. */
+  readonly permits?: number | undefined;
+  /** The number of the period that its work belongs to. */
+  readonly period?: number | undefined;
+}
+
+/** Whether two claims on one key compete for the same permits. */
+export const conflicts = (one: Claim, other: Claim): boolean => !(one.shared && other.shared) && one.period === other.period;
+
+export const permitsFor = (contract: Contract, claim: Claim): number => claim.permits ?? contract.permits ?? 1;
+
+/** The holders that must keep this claim out. Empty if there is room for it. */
+export const blockersOf = <Holder extends Claim>(contract: Contract, claim: Claim, holders: readonly Holder[]): readonly Holder[] => {
+  const rivals = holders.filter((holder) => holder !== claim && conflicts(holder, claim));
+  return rivals.length >= permitsFor(contract, claim) ? rivals : [];
+};
