@@ -16,6 +16,7 @@ import { createCheckers } from './checkers/catalogue.ts';
 import type { Checker } from './checkers/checker.ts';
 import { EventDispatcher } from './checkers/event-dispatcher.ts';
 import type { LossFinding } from './checkers/hold-findings.ts';
+import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
 import { type Explanation, explainOverlap, explainWithoutOverlap } from './explain/why.ts';
@@ -23,7 +24,7 @@ import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
 import { type DecidingCheck, type Judgement, judge } from './verdict/judge.ts';
 
-export interface Judged extends Judgement, Explanation {
+export interface Judged extends Judgement, Explanation, Remedy {
   /** Undefined if the file does not start with `begin`. */
   readonly begin?: EventOf<'begin'>;
   readonly checks: readonly CheckResult[];
@@ -75,13 +76,15 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   // The mistake that caused the overlap comes first.
   const mistake = overlap && judgement.mistakes?.length ? mistakeBehind(overlap) : undefined;
-  const judged = { ...judgement, checks };
+  const mistakes = mistake && { mistakes: [...new Set([mistake, ...(judgement.mistakes ?? [])])] };
+  const judged = { ...judgement, ...mistakes, checks };
   return {
     ...(begin && { begin }),
     ...judgement,
-    ...(mistake && { mistakes: [...new Set([mistake, ...(judgement.mistakes ?? [])])] }),
-    checks: checks.map((check) => ({ ...check, findings: check.findings.map(published) })),
-    unexpected: judgement.unexpected.map(published),
+    ...mistakes,
+    ...remedyOf(judged, overlap, facts),
+    checks: checks.map((check) => ({ ...check, findings: check.findings.map((finding) => published(finding, narrator)) })),
+    unexpected: judgement.unexpected.map((finding) => published(finding, narrator)),
     ...(overlap ? explainOverlap(overlap, judged, narrator) : { outcome: explainWithoutOverlap(judged, passFacts, narrator) }),
     damage: reader.damage,
     events: reader.count,
@@ -89,7 +92,10 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
 };
 
 /** A finding without the values that only the judge needs. */
-const published = ({ overlap, loss, cause, ...finding }: Finding & Partial<DiagnosedOverlap & LossFinding>): Finding => finding;
+const published = (
+  { overlap, loss, cause, ...finding }: Finding & Partial<DiagnosedOverlap & LossFinding>,
+  { start }: Narrator,
+): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: start } } : finding);
 
 /** Has the dispatcher call a checker for each line, and turns its exceptions into the verdict `unknown`. */
 class GuardedChecker {

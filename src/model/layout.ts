@@ -55,8 +55,6 @@ export interface Arrangement<Role extends string = string> extends QuorumRule {
   readonly hasOwnLinks?: true;
   /** In milliseconds: how long the servers block a lock after its session has ended, unless the client sets that. */
   readonly lockDelay?: number;
-  /** What to change in a lock that lets two in while both leases run, if the usual advice does not fit these servers. */
-  readonly splitBrainAdvice?: string;
 }
 
 /** Plain data, so that planning, checkers and reports can read it without loading a client library. */

@@ -132,6 +132,8 @@ export interface RunResult {
   readonly mistakes?: readonly string[];
   /** If the lock failed without breaking a duty: the precaution that would have prevented it. */
   readonly precaution?: PrecautionName;
+  /** What to change, if a precaution is missing or the cause is certain. A breach has its own advice. */
+  readonly advice?: string;
   /** What kept the run from counting: unproved faults, missed triggers, damage of the file. */
   readonly doubts: readonly string[];
   readonly phases: readonly Phase[];

@@ -4,7 +4,7 @@ import type { Judged } from '../../src/judge/check-history.ts';
 import type { CheckResult, Finding } from '../../src/model/verdict.ts';
 
 export const pinOf = (judged: Judged): string => {
-  const { verdict, exitCode, expected, accepted, violations, mistakes, checks, inShort, outcome, doubts } = judged;
+  const { verdict, exitCode, expected, accepted, violations, mistakes, precaution, advice, checks, inShort, outcome, doubts } = judged;
   const lines = [
     `verdict: ${verdict}`,
     `exit code: ${exitCode}`,
@@ -12,6 +12,8 @@ export const pinOf = (judged: Judged): string => {
     ...field('accepted', accepted),
     ...field('violations', violations.join(', ') || undefined),
     ...field('mistakes', mistakes && (mistakes.join(', ') || 'none')),
+    ...field('precaution', precaution),
+    ...field('advice', advice),
     ...section('checks', checks.flatMap(checkLines)),
     ...section('in short', inShort === undefined ? [] : [inShort]),
     ...section('why', outcome),

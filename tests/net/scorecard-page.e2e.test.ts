@@ -39,7 +39,7 @@ afterAll(async () => {
 
 const overflowOf = (page: Page): Promise<number> => page.evaluate('document.documentElement.scrollWidth - innerWidth');
 
-it.each([400, 1_280])('has the answer, the bug and its remedy on the first screen, at %i pixels and without scripts', async (width) => {
+it.each([400, 1_280])('has the answer and the bug on the first screen, at %i pixels and without scripts', async (width) => {
   const page = await browser.open(scorecard, { viewport: { width, height: 700 }, javaScriptEnabled: false });
   expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Your lock is not safe: a bug shows in 1 of 5 runs');
   expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual([
@@ -47,8 +47,8 @@ it.each([400, 1_280])('has the answer, the bug and its remedy on the first scree
     'Accepted 1 run',
     'Safe 3 runs',
   ]);
-  const remedy = await page.getByText('renew the lease until the work is done').boundingBox();
-  expect((remedy?.y ?? Number.NaN) + (remedy?.height ?? 0)).toBeLessThan(700);
+  const bug = await page.getByText('A holder keeps working after its lock has ended').boundingBox();
+  expect((bug?.y ?? Number.NaN) + (bug?.height ?? 0)).toBeLessThan(700);
   expect(await page.locator('#bugs .row').textContent()).toContain('long-work NOT SAFE');
 });
 

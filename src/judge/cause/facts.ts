@@ -1,10 +1,12 @@
 /** Collects the facts that the cause of an overlap depends on, and that the run's state does not keep. */
 
-import type { FaultSpan } from '../../history/fault-spans.ts';
+import { type FaultSpan, sourceOf } from '../../history/fault-spans.ts';
 import type { Grant, Hold, Theft } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf, Outcome } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/life.ts';
+import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
@@ -44,6 +46,7 @@ export class Facts {
   readonly #detained = new Set<string>();
   readonly #suspects: Suspect[] = [];
   #hasIncident = false;
+  #hasRenewed = false;
 
   constructor(run: RunState) {
     this.run = run;
@@ -55,6 +58,9 @@ export class Facts {
       const rivals = this.run.holds.rivalsOf(entering);
       this.#hasIncident ||= rivals.length > 0;
       for (const hold of rivals) if (this.#detained.has(hold.contender)) this.prolonged.add(hold);
+    },
+    closed: ({ grant }) => {
+      if (grant) this.#hasRenewed ||= grant.extensions.length > 0 || (grant.keyLiveAt ?? 0) > grant.firstLeaseEnd;
     },
     lost: () => {
       this.#hasIncident = true;
@@ -111,6 +117,19 @@ export class Facts {
 
   get faults(): readonly FaultSpan[] {
     return this.run.faults.all;
+  }
+
+  /** Whether the lock renews during a hold, as far as this run or the preflight has shown. */
+  get renews(): boolean {
+    return this.#hasRenewed || this.run.lock.renews;
+  }
+
+  /** The faults of this contender, its links or the servers that acted between `from` and `to`. Faults of other contenders do not delay it. */
+  faultsAround(contender: string, from: Nanos, to: Nanos): readonly FaultSpan[] {
+    const concernsIt = (source: string): boolean => source === processOf(contender) || !isContenderName(source);
+    return this.faults.filter(
+      ({ targets, injectAt, healedAt }) => targets.map(sourceOf).some(concernsIt) && injectAt <= to && healedAt >= from,
+    );
   }
 
   /** Whether a fault hit this contender or one of its links before this time. */

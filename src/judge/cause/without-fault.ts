@@ -1,8 +1,6 @@
 /** Separates violations that a fault caused from violations that need no fault. */
 
-import { type FaultSpan, sourceOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
-import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isOverlap } from '../checkers/hold-findings.ts';
@@ -51,11 +49,6 @@ const haveServersChanged = (from: Nanos, to: Nanos, facts: Facts): boolean =>
   facts.promotions.some(({ at }) => at >= from && at <= to) || facts.changeOfServers(from, to) !== undefined;
 
 /** Whether a fault of the holder, its links or the servers acted between the start of its attempt and `to`. */
-const wasDelayed = (hold: Hold, to: Nanos, { faults }: Facts): boolean =>
-  faults.some((fault) => concerns(fault, hold.contender) && fault.injectAt <= to && fault.healedAt >= attemptedAt(hold));
+const wasDelayed = (hold: Hold, to: Nanos, facts: Facts): boolean => facts.faultsAround(hold.contender, attemptedAt(hold), to).length > 0;
 
 const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos => grant?.start ?? keylessSince ?? enterAt;
-
-/** Faults of other contenders do not delay this one. */
-const concerns = ({ targets }: FaultSpan, contender: string): boolean =>
-  targets.map(sourceOf).some((source) => source === contender || !isContenderName(source));

@@ -23,6 +23,10 @@ export class Narrator {
     },
   };
 
+  get start(): Nanos {
+    return this.#start ?? 0;
+  }
+
   /** `0.71 s`; never negative. It has two decimals, since many events happen within a tenth of a second. */
   readonly time = (moment: Nanos): string => `${(Math.max(0, moment - (this.#start ?? 0)) / 1e9).toFixed(2)} s`;
 

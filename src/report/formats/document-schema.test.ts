@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder } from '../../history/history-builder.fixture.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
 import { RECORDED } from '../recorded.fixture.ts';
 import { reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
@@ -37,6 +38,8 @@ it('fits documents of now and of earlier runs, field by field', async () => {
   const runs = [
     ...reported().runs,
     stored,
+    breachedRun('late-release', FOREIGN_DELETE),
+    failedRun({ mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal', advice: 'Renew the lease.' }),
     result({ trial: 2, checks: judged.checks, tries: [{ seed: '7f3a', verdict: 'inconclusive', folder: 'before' }] }),
   ];
   const shard = { index: 1, total: 2, options: { seed: '7' }, runs: [{ scenario: 'failover', lock: 'redlock', trial: 1, shard: 2 }] };

@@ -1,5 +1,6 @@
 /** The schema of the JSON document and of `result.json`. docs/runs.schema.json is generated from it. */
 import { z } from 'zod';
+import type { BreachName, PrecautionName } from '../../model/duty.ts';
 import type { CheckName, OverlapClass } from '../../model/expectation.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
@@ -13,6 +14,24 @@ const millis = z.number().nonnegative();
 const nanos = z.number().describe('nanoseconds since the run began');
 const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
+
+const proofLine = z.looseObject({
+  at: nanos,
+  line: count.describe('its line in history.jsonl'),
+  actor: z.string().describe('a contender, a server, or test'),
+  node: z.exactOptional(z.string().describe('the server to which a request was sent')),
+  text: z.string().describe('the request, or the event'),
+  outcome: z.exactOptional(z.string().describe('the reply, and what the request did')),
+  arrivedAt: z.exactOptional(nanos),
+  answeredAt: z.exactOptional(nanos),
+});
+
+const breach = z.looseObject({
+  name: nameOf<BreachName>('such as release:foreign-delete'),
+  advice: z.string().describe('what to change'),
+  proof: z.array(proofLine).describe('in the order of time'),
+  zero: z.exactOptional(z.number().describe('the start of the workload in nanoseconds, from which reports count the times')),
+});
 
 const finding = z.looseObject({
   check: nameOf<CheckName>('the check that found it'),
@@ -34,6 +53,7 @@ const finding = z.looseObject({
   why: z.exactOptional(z.string().describe('why it does not count')),
   ofOverlap: z.exactOptional(z.boolean().describe('it happened between two holds that overlapped')),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
+  breach: z.exactOptional(breach.describe('the duty that the lock broke, and the lines that prove it')),
 });
 
 const check = z.looseObject({
@@ -77,6 +97,10 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
         'if the lock failed: the violations that the built-in lock of its kind avoids, such as mutual-exclusion:overrun; empty if that lock fails too',
       ),
   ),
+  precaution: z.exactOptional(
+    nameOf<PrecautionName>('if the lock failed without a bug, what it lacks: no-renewal, no-validity-check or no-lost-signal'),
+  ),
+  advice: z.exactOptional(z.string().describe('what to change, if the cause is known and is no breach')),
   doubts: sentences.describe('the reasons why the run proves nothing'),
   phases: z.array(phase),
   versions: texts,
@@ -114,6 +138,18 @@ const trials = z.looseObject({
   took: millis.describe('milliseconds, the median'),
 });
 
+const entries = z.array(
+  z.looseObject({
+    name: z.exactOptional(z.string().describe('of a breach, a precaution, or else a violation')),
+    title: z.exactOptional(z.string()),
+    advice: z.exactOptional(sentences.describe('empty if the cause is not known')),
+    scenarios: z.array(z.string()),
+    runs: z.array(count).describe('indexes into runs, from 0'),
+  }),
+);
+
+const groups = z.looseObject({ bugs: entries, precautions: entries, limits: entries });
+
 const shard = z.looseObject({
   index: count.describe('from 1'),
   total: count,
@@ -139,6 +175,7 @@ export const documentSchema: z.ZodType<JsonDocument> = z
     totals,
     runs: z.array(runSchema),
     skipped: z.array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() })),
+    groups: z.exactOptional(groups.describe('the failures of custom locks, as on the scorecard')),
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
     failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
     shard: z.exactOptional(shard.describe('of `run --shard`: which part this is, and what the whole command runs')),

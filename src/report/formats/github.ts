@@ -1,9 +1,9 @@
 /** Annotations of a GitHub job: commands in its log that put an error at the top of its page. */
 import { plural } from '../../model/phrases.ts';
-import { adviceInWords } from '../outcome/own-mistakes.ts';
 import { reasonOf, storyOf, titleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
+import { classInWords } from '../scorecard/scored-run.ts';
 import { escapeText } from '../text/escape.ts';
 
 /** GitHub shows at most ten errors of a step, and drops the others silently. */
@@ -41,9 +41,9 @@ export const renderGithub = ({ runs, skipped, failure, display }: Reported): str
     ...scorecardOf({ runs, skipped })
       .groups.flatMap((group) => group.runs)
       .filter(({ status }) => status !== 'passed')
-      .map(({ result, word, advice }) => ({
+      .map(({ result, word, mistakes }) => ({
         title: `${titleOf(result)}: ${word}`,
-        lines: [...new Set([reasonOf(result), ...(advice ? [adviceInWords(advice)] : []), ...storyOf(result, display.cwd)])],
+        lines: [...new Set([reasonOf(result), ...classInWords(result, mistakes), ...storyOf(result, display.cwd)])],
       })),
   ];
   const shown = errors.length > SHOWN ? errors.slice(0, SHOWN - 1) : errors;

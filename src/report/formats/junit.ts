@@ -1,9 +1,8 @@
 /** JUnit XML for GitLab, Jenkins and GitHub's actions: a suite for each scenario, a test for each run. */
-import { adviceInWords } from '../outcome/own-mistakes.ts';
 import { reasonOf, storyOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
-import { type ScoredRun, scoredRun } from '../scorecard/scored-run.ts';
+import { classInWords, type ScoredRun, scoredRun } from '../scorecard/scored-run.ts';
 import { escapeText } from '../text/escape.ts';
 
 type TestOutcome = 'failure' | 'error' | 'skipped';
@@ -23,13 +22,13 @@ const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 /** XML cannot contain most control characters, not even escaped. */
 const xml = (text: string): string => escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
-const testOf = ({ result: run, status, word, advice }: ScoredRun, cwd: string): TestCase => ({
+const testOf = ({ result: run, status, word, mistakes }: ScoredRun, cwd: string): TestCase => ({
   suite: run.scenario,
   name: titleOf(run),
   seconds: durationOf(run) / 1_000,
   ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
   message: `${word}: ${reasonOf(run)}`,
-  lines: [...storyOf(run, cwd), ...(advice ? [adviceInWords(advice)] : [])],
+  lines: [...storyOf(run, cwd), ...classInWords(run, mistakes)],
 });
 
 const testsOf = ({ runs, skipped, failure, display }: Reported): TestCase[] => [

@@ -74,9 +74,12 @@ it('has no table, code, link or tag in it but its own, whatever things are calle
 
 it('folds what happens to every lock of its kind below what is wrong with this one', () => {
   const failed = { lock: 'python worker.py', expected: 'holds', asExpected: false, exitCode: 1 };
-  const runs = [result({ ...failed, mistakes: [] }), result({ ...failed, scenario: 'late-release', mistakes: ['release'] })];
+  const runs = [
+    result({ ...failed, mistakes: [] }),
+    result({ ...failed, scenario: 'late-release', mistakes: ['release'], advice: 'Expire <b>@orders, or `<x>`.' }),
+  ];
   const [own = '', common = ''] = renderMarkdown(reported({ runs, skipped: [] })).split('<details>');
-  expect(own).toMatch(/### Bugs in your lock[\s\S]*To change:\*\* release and renew the lock only while[\s\S]*late-release/);
+  expect(own).toMatch(/### Bugs in your lock[\s\S]*To change:\*\* Expire &#60;b&#62;&#64;orders, or `<x>`[\s\S]*late-release/);
   expect(own).not.toContain('`failover`');
-  expect(common).toMatch(/^<summary>What no lock on Sentinel survives: 1 run<\/summary>\n\n[\s\S]*`failover`[\s\S]*<\/details>/);
+  expect(common).toMatch(/^<summary>Limits of every lock on Sentinel: 1 run<\/summary>\n\n[\s\S]*`failover`[\s\S]*<\/details>/);
 });

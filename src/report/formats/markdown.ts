@@ -1,11 +1,12 @@
 /** The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with the story of each run, and the others folded. */
 import { duration, plural } from '../../model/phrases.ts';
-import { WITHOUT_FAULT } from '../outcome/own-mistakes.ts';
+import { proofInWords } from '../outcome/proof-in-words.ts';
 import { storyOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
+import { type Entry, type SharedMistake, scenariosOf } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
-import { type Entry, type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
+import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { cutTo } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
@@ -65,6 +66,16 @@ const tableOf = (runs: readonly ScoredRun[]): string[] =>
     ? []
     : [['| | scenario | lock | verdict | expected | time |', '|---|---|---|---|---|---|', ...runs.map(rowOf)].join('\n')];
 
+/** Advice may name the user's key. Its own code spans stay. */
+const prose = (text: string): string =>
+  escapeText(text).replace(/`[^`]+`|[\\`*_<>[\]&@~]/g, (found) => (found.length > 1 ? found : `&#${found.charCodeAt(0)};`));
+
+const mistakeBlocks = ({ title, breach, advice, shownBy }: SharedMistake): string[] => [
+  `#### ${prose(title)}`,
+  ...(breach ? [`In ${scenariosOf(shownBy).slice(0, STORIES).map(code).join(', ')}:`, block(proofInWords(breach))] : []),
+  ...advice.map((text) => `**To change:** ${prose(text)}`),
+];
+
 export const renderMarkdown = (reported: Reported): string => {
   const card = scorecardOf(reported);
   const { headline, groups, skipped, failure } = card;
@@ -72,13 +83,7 @@ export const renderMarkdown = (reported: Reported): string => {
   const failed = runs.filter(({ status }) => status !== 'passed');
   const [inTable, withStory] = [new Set(runs.slice(0, ROWS)), new Set(failed.slice(0, STORIES))];
   const entryBlocks = ({ mistake, runs: members }: Entry): string[] => [
-    ...(mistake
-      ? [
-          `#### ${mistake.title}`,
-          ...(mistake.isWithoutFault ? [WITHOUT_FAULT] : []),
-          ...mistake.changes.map((change) => `**To change:** ${change}`),
-        ]
-      : []),
+    ...(mistake ? mistakeBlocks(mistake) : []),
     ...tableOf(members.filter((run) => inTable.has(run))),
     ...members.filter((run) => withStory.has(run)).map(({ result }) => block([titleOf(result), ...storyOf(result, reported.display.cwd)])),
   ];

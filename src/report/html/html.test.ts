@@ -41,15 +41,20 @@ describe('the page', () => {
   });
 
   it('says a bug and its remedy once, above the runs that show it', async () => {
-    const failed = { lock: 'python worker.py', expected: 'holds', asExpected: false, exitCode: 1, mistakes: ['release'] };
+    const failed = {
+      lock: 'python worker.py',
+      expected: 'holds',
+      asExpected: false,
+      exitCode: 1,
+      mistakes: ['release'],
+      advice: 'Compare first.',
+    };
     const runs = [
       result({ ...failed, mistakes: [] }),
       ...['late-release', 'late-extend'].map((scenario) => result({ ...failed, scenario })),
     ];
     const text = textOf(await page(reported({ runs, skipped: [] }))).replace(/\s+/g, ' ');
-    expect(text).toMatch(
-      /Bugs in your lock .*To change: release and renew.* late-release .* late-extend .*What no lock on Sentinel survives/,
-    );
+    expect(text).toMatch(/Bugs in your lock .*To change: Compare first.* late-release .* late-extend .*Limits of every lock on Sentinel/);
     expect(text.match(/To change/g)).toHaveLength(1);
   });
 

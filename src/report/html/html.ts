@@ -5,24 +5,19 @@
 import { readFileSync } from 'node:fs';
 import { duration, plural } from '../../model/phrases.ts';
 import { reportPagePath } from '../../servers/runtime/package-root.ts';
-import { WITHOUT_FAULT } from '../outcome/own-mistakes.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
-import { type Group, type Mistake, nameOn, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
+import { type Group, nameOn, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { icon } from './icons.ts';
+import { mistakeOf } from './mistake.ts';
 import { headerOf, ratesOf, skippedOf } from './overview.ts';
 import { runDetails } from './run-details.ts';
 import { html } from './text.ts';
 
 /** The page loads nothing from the network. */
 const POLICY = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
-
-const mistakeOf = ({ title, changes, isWithoutFault }: Mistake): string =>
-  `<div class="mistake"><h3>${html(title)}</h3>${isWithoutFault ? `<p>${WITHOUT_FAULT}</p>` : ''}${changes
-    .map((change) => `<p class="change"><b>To change:</b> ${html(change).replaceAll(/`([^`]+)`/g, '<code>$1</code>')}</p>`)
-    .join('')}</div>\n`;
 
 const adviceOf = ({ meaning, advice }: Group): string => {
   const text = [meaning ?? [], advice ?? []].flat().join(' ');
@@ -38,7 +33,8 @@ async function* groupOf(card: Scorecard, group: Group, reported: Reported): Asyn
   yield `<section id="${name}" class="group"><h2>${html(title)} <span class="count">${plural(runs.length, 'run')}</span></h2>\n`;
   yield adviceOf(group);
   for (const { mistake, runs: members } of entries) {
-    yield `<div class="card">\n${mistake ? mistakeOf(mistake) : ''}`;
+    const elsewhere = mistake?.shownBy.filter((run) => !members.includes(run));
+    yield `<div class="card">\n${mistake ? mistakeOf(mistake, elsewhere) : ''}`;
     for (const run of members) {
       const details = await runDetails(run.result, reported, mistake !== undefined);
       yield `<details id="run-${run.index}" class="run">${summaryOf(card, group, run)}\n<div class="details">${details}</div></details>\n`;
@@ -50,13 +46,13 @@ async function* groupOf(card: Scorecard, group: Group, reported: Reported): Asyn
 
 /** A page of one run needs no list: it shows the details at once. */
 const onlyRunOf = async (group: Group, reported: Reported): Promise<string> => {
-  const [entry] = group.entries;
-  const [mistake, run] = [entry?.mistake, entry?.runs[0]];
+  const [run] = group.runs;
+  const mistakes = group.entries.flatMap(({ mistake }) => mistake ?? []);
   if (!run) return '';
   const advice = adviceOf(group);
-  const heading = mistake || advice !== '' ? `<h2>${html(group.title)}</h2>\n` : '';
-  const details = await runDetails(run.result, reported, mistake !== undefined);
-  return `<section>${heading}${advice}<div class="card">${mistake ? mistakeOf(mistake) : ''}
+  const heading = mistakes.length > 0 || advice !== '' ? `<h2>${html(group.title)}</h2>\n` : '';
+  const details = await runDetails(run.result, reported, mistakes.length > 0);
+  return `<section>${heading}${advice}<div class="card">${mistakes.map((mistake) => mistakeOf(mistake)).join('')}
 <article id="run-${run.index}" class="run"><div class="details">${details}</div></article></div></section>\n`;
 };
 

@@ -3,12 +3,13 @@ import { relative } from 'node:path';
 import type { CheckName } from '../../model/expectation.ts';
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, CheckVerdict, Finding, Quote, RunResult } from '../../model/verdict.ts';
-import { adviceFor, adviceInWords } from '../outcome/own-mistakes.ts';
+import { mistakesOf } from '../outcome/own-mistakes.ts';
 import { addedToReplay, triesOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { shellWords } from '../text/shell-words.ts';
 import { timelineOf } from '../timeline/excerpt.ts';
 import { icon } from './icons.ts';
+import { mistakeOf } from './mistake.ts';
 import { pictureOf } from './picture.ts';
 import { dataIn, html } from './text.ts';
 
@@ -79,18 +80,15 @@ const replayOf = (run: RunResult, cwd: string): string => {
 /** `hasAdvice`: the scorecard already says what to change. */
 export const runDetails = async (run: RunResult, { historyOf, display }: Reported, hasAdvice: boolean): Promise<string> => {
   const timeline = await timelineOf(run, historyOf(run), MOST_LINES);
-  const advice = hasAdvice ? undefined : adviceFor(run);
+  const mistakes = hasAdvice ? [] : mistakesOf(run).filter(({ advice }) => advice !== undefined);
   const picture =
     timeline && timeline.keys.length > 0
       ? `<figure class="picture"><noscript>The timeline needs JavaScript.</noscript><script type="application/json">${dataIn(pictureOf(timeline))}</script></figure>`
       : '<p><small>There is no timeline: the history was removed, is too long, or has no contender.</small></p>';
   const checks = run.checks.map((check) => checkOf(check, timeline?.zero));
   return [
-    sentences('What happened', [
-      ...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]),
-      ...run.outcome,
-      ...(advice ? [adviceInWords(advice)] : []),
-    ]),
+    sentences('What happened', [...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]), ...run.outcome]),
+    ...mistakes.map((mistake) => mistakeOf({ ...mistake, advice: [mistake.advice ?? []].flat() })),
     sentences('Doubts', run.doubts),
     sentences('Tries', triesOf(run, display.cwd)),
     part('Timeline', picture),

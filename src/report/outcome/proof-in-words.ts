@@ -2,6 +2,7 @@
 import type { Breach } from '../../model/duty.ts';
 import type { Nanos } from '../../model/time.ts';
 import { padLeft, padTo, widthOf } from '../text/columns.ts';
+import { escapeControls } from '../text/escape.ts';
 
 export interface ProofRow {
   /** `3.51 s` */
@@ -40,5 +41,5 @@ export const proofRows = (breach: Breach, escaped: (text: string) => string): Pr
 };
 
 /** One line for each row, for formats without a width. */
-export const proofInWords = (breach: Breach, escaped: (text: string) => string): string[] =>
-  proofRows(breach, escaped).map(({ time, parties, text, outcome }) => [time, parties, text, outcome].join('  ').trimEnd());
+export const proofInWords = (breach: Breach): string[] =>
+  proofRows(breach, escapeControls).map(({ time, parties, text, outcome }) => [time, parties, text, outcome].join('  ').trimEnd());

@@ -5,7 +5,6 @@ import { checkHistory } from '../../judge/check-history.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { type Expectation, mayViolate, violates } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
-import { adviceFor } from './own-mistakes.ts';
 
 type Options = ConstructorParameters<typeof HistoryBuilder>[0];
 type Phase = 'inject' | 'proved' | 'heal' | 'healed';
@@ -234,5 +233,5 @@ it('the advice is about what went wrong first', async () => {
     .acquireAndEnter('c3', { took: 1_200 })
     .exitAndRelease('c3');
   const result = await judge(s, reference(HOLDS));
-  expect(adviceFor({ ...result, topology: 'single' } as never)?.change).toContain('fencing tokens');
+  expect(result.advice).toContain('fencing tokens');
 });

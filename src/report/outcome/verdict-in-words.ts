@@ -3,7 +3,7 @@ import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { CheckName } from '../../model/expectation.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
-import { failsForEveryLockOfItsKind } from './own-mistakes.ts';
+import { failsForEveryLockOfItsKind } from './limits.ts';
 
 export const VERDICT_WORDS = {
   violated: 'NOT SAFE',

@@ -1,12 +1,13 @@
 /** The groups of a scorecard, as data: every report shows the same groups in the same order. */
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
-import { commonFailuresInWords, failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS } from '../outcome/own-mistakes.ts';
+import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import type { Colour, VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export type GroupName =
   | 'bugs'
+  | 'precautions'
   | 'slow'
   | 'unexpected'
   | 'unproved'
@@ -44,6 +45,8 @@ const passedAs =
 
 const isOwnFailure = (run: ScoredRun): boolean => hasFailed(run) && isCustomLock(run.result) && !failsForEveryLockOfItsKind(run.result);
 
+export const lacksPrecaution = ({ mistakes }: ScoredRun): boolean => mistakes[0]?.kind === 'precaution';
+
 /** `etcd-single` is one server of a consensus system. */
 const isConsensus = ({ result: { topology } }: ScoredRun): boolean => isReplicatedQuorum({ topology: topology.replace('-single', '') });
 
@@ -52,7 +55,7 @@ const isOverrun = ({ result }: ScoredRun): boolean => decisiveOverlap(result.che
 
 /** A fencing token helps against two holders, and not where no contender gets the lock. */
 const fencingAdvice = (runs: readonly ScoredRun[]): string | undefined => {
-  const unsafe = runs.filter(({ word, advice }) => word === 'NOT SAFE' && !advice);
+  const unsafe = runs.filter(({ word }) => word === 'NOT SAFE');
   if (unsafe.length === 0) return undefined;
   const alternative = unsafe.some(isConsensus) || unsafe.every(isOverrun) ? '' : ', or a lock on a consensus system';
   return `Where no lock of this kind is safe, use a fencing token that the resource checks${alternative}.`;
@@ -67,7 +70,16 @@ export const GROUPS: readonly GroupDefinition[] = [
     colour: 'red',
     needsAction: true,
     listsMistakes: true,
-    fits: (run) => isOwnFailure(run) && run.word !== 'TOO SLOW',
+    fits: (run) => isOwnFailure(run) && run.word !== 'TOO SLOW' && !lacksPrecaution(run),
+  },
+  {
+    name: 'precautions',
+    title: () => 'Precautions it does not take',
+    label: 'without a precaution',
+    colour: 'yellow',
+    needsAction: true,
+    listsMistakes: true,
+    fits: (run) => isOwnFailure(run) && lacksPrecaution(run),
   },
   {
     name: 'unexpected',
@@ -95,7 +107,7 @@ export const GROUPS: readonly GroupDefinition[] = [
   },
   {
     name: 'limits',
-    title: (runs) => commonFailuresInWords(runs.map(({ result }) => result)),
+    title: (runs) => limitsInWords(runs.map(({ result }) => result)),
     label: 'beyond this kind of lock',
     colour: 'yellow',
     needsAction: false,

@@ -1,10 +1,11 @@
 /** The answer of a command in one sentence. It never denies a mistake that a result holds, accepted or not. */
 import { plural } from '../../model/phrases.ts';
+import { isCustomLock } from '../outcome/limits.ts';
 import { findingOf } from '../outcome/open-finding.ts';
-import { isCustomLock } from '../outcome/own-mistakes.ts';
 import { titleOf } from '../outcome/run-in-words.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
-import type { GroupName } from './groups.ts';
+import { scenariosOf } from './entries.ts';
+import { type GroupName, lacksPrecaution } from './groups.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export interface Headline {
@@ -27,8 +28,8 @@ export interface HeadlineFacts {
 
 const NAMES_SHOWN = 3;
 
-const scenariosOf = (runs: readonly ScoredRun[]): Headline['parts'] => {
-  const names = [...new Set(runs.map(({ result }) => result.scenario))];
+const firstScenarios = (runs: readonly ScoredRun[]): Headline['parts'] => {
+  const names = scenariosOf(runs);
   const more = names.length - NAMES_SHOWN;
   return [
     ...names.slice(0, NAMES_SHOWN).flatMap((name, index) => (index === 0 ? [{ name }] : [', ', { name }])),
@@ -51,21 +52,27 @@ const ofCustomLock = (facts: HeadlineFacts): Headline => {
   const bugs = inGroup('bugs');
   if (bugs.length > 0) {
     const harm = bugs.some(({ result }) => result.verdict === 'violated') ? 'is not safe' : 'can stop working';
-    const isOne = new Set(bugs.map(({ advice, index }) => advice?.mistake ?? index)).size === 1;
+    const isOne =
+      new Set(bugs.flatMap(({ mistakes, index }) => (mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`))).size === 1;
     return { colour: 'red', parts: [`Your lock ${harm}: ${isOne ? 'a bug shows' : 'bugs show'} in ${share(bugs)}`] };
   }
   if (inGroup('slow').length > 0) return { colour: 'yellow', parts: [`Your lock is too slow in ${share(inGroup('slow'))}`] };
-  const excused = runs.filter(holdsMistake);
+  const excused = runs.filter((run) => holdsMistake(run) && !lacksPrecaution(run));
   if (excused.length > 0) {
     const excuse = excused.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known';
-    return { colour: 'yellow', parts: [`Your lock has ${excuse} bugs, in `, ...scenariosOf(excused)] };
+    return { colour: 'yellow', parts: [`Your lock has ${excuse} bugs, in `, ...firstScenarios(excused)] };
   }
   const suspects = runs.filter(({ result }) => result.verdict === 'inconclusive' && findingOf(result) !== undefined);
-  if (suspects.length > 0) return { colour: 'yellow', parts: ['Your lock may have a bug: see ', ...scenariosOf(suspects)] };
+  if (suspects.length > 0) return { colour: 'yellow', parts: ['Your lock may have a bug: see ', ...firstScenarios(suspects)] };
   if (inGroup('known').length > 0) return { colour: 'yellow', parts: [`Your lock is not safe in ${share(inGroup('known'))}, as expected`] };
   if (inGroup('unproved').length === runs.length) return { colour: 'yellow', parts: ['No answer: no run proved anything'] };
-  const limits = [...inGroup('limits'), ...inGroup('accepted')];
-  const reservations = [...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of lock`] : []), ...gapsIn(facts)];
+  const limits = [...inGroup('limits'), ...inGroup('accepted').filter((run) => !lacksPrecaution(run))];
+  const precautions = new Set(runs.filter(lacksPrecaution).map(({ result }) => result.precaution)).size;
+  const reservations = [
+    ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
+    ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of lock`] : []),
+    ...gapsIn(facts),
+  ];
   const subject = isRepeat ? 'these runs' : 'your lock';
   if (reservations.length > 0) return { colour: 'yellow', parts: [`No bug found in ${subject}, but ${reservations.join(', and ')}`] };
   if (isRepeat) return { colour: 'green', parts: [`${share(runs)} passed`] };
@@ -75,7 +82,7 @@ const ofCustomLock = (facts: HeadlineFacts): Headline => {
 const ofAnyLocks = (facts: HeadlineFacts): Headline => {
   const { runs, inGroup } = facts;
   const all = plural(runs.length, 'run');
-  const failed = (['bugs', 'unexpected', 'slow', 'limits'] as const).flatMap(inGroup).length;
+  const failed = (['bugs', 'precautions', 'unexpected', 'slow', 'limits'] as const).flatMap(inGroup).length;
   const gaps = gapsIn(facts);
   if (failed > 0) return { colour: 'red', parts: [[`${failed} of ${all} failed`, ...gaps].join(', and ')] };
   const passed = runs.filter(({ status }) => status === 'passed').length;

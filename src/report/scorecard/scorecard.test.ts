@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
+import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
 import { REPORTS } from '../catalogue.ts';
 import { reported } from '../reported.fixture.ts';
 import { check, result } from '../result.fixture.ts';
@@ -19,6 +20,7 @@ const STALL = own('latency', { verdict: 'unavailable', asExpected: false, exitCo
 const SLOW = { ...STALL, mistakes: ['thresholds'], checks: [check('thresholds', 'fail', '', '', [threshold])] };
 const ACCEPTED_BUG = own('long-work', { accepted: 'jobs are short', mistakes: ['mutual-exclusion:overrun'] });
 const ACCEPTED_LIMIT = own('pause-holder', { accepted: 'jobs are idempotent', mistakes: [] });
+const LAPSE = own('long-work', { ...FAILED, mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal' });
 const OPEN = own('clock-jump', UNPROVED);
 const LOST = own('crash-restart', { ...UNPROVED, checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUnmet: 1 } }] });
 const NO_MAJORITY = own('node-crash-majority', { verdict: 'unavailable', expected: 'unavailable', mistakes: [] });
@@ -40,6 +42,8 @@ describe('the headline', () => {
     ['yellow: Your lock may have a bug: see crash-restart', [LOST, SAFE]],
     ['yellow: No bug found in your lock, but 2 of 3 runs hit a limit of this kind of lock', [LIMIT, ACCEPTED_LIMIT, SAFE]],
     ['yellow: No bug found in your lock, but 1 run proved nothing', [OPEN, SAFE]],
+    ['yellow: No bug found in your lock, but it lacks 1 precaution', [LAPSE, { ...LAPSE, scenario: 'latency' }, SAFE]],
+    ['yellow: No bug found in your lock, but it lacks 1 precaution', [{ ...ACCEPTED_BUG, precaution: 'no-renewal' as const }, SAFE]],
     ['yellow: No answer: no run proved anything', [OPEN, OPEN]],
     ['green: 2 of 2 runs came out as expected (1 known unsafe)', [result(), result({ lock: 'redlock', verdict: 'holds' })]],
     ['red: 1 of 2 runs failed', [result(FAILED), result({ lock: 'redlock', verdict: 'holds' })]],
@@ -73,15 +77,16 @@ describe('the headline', () => {
 });
 
 it('puts each run into one group, the bugs first, and says a bug once', () => {
-  const runs = [SAFE, NO_MAJORITY, ACCEPTED_BUG, LIMIT, OPEN, SLOW, STALL, BUG, { ...BUG, scenario: 'late-extend' }];
+  const runs = [SAFE, NO_MAJORITY, ACCEPTED_BUG, LIMIT, OPEN, SLOW, LAPSE, STALL, BUG, { ...BUG, scenario: 'late-extend' }];
   const { groups } = scorecardOf({ runs, skipped: [] });
   expect(
     groups.map(({ title, entries }) => [title, ...entries.map((entry) => entry.runs.map((run) => run.result.scenario).join())]),
   ).toEqual([
     ['Bugs in your lock', 'late-release,late-extend', 'latency'],
+    ['Precautions it does not take', 'long-work'],
     ['Too slow', 'latency'],
     ['Nothing was proved here', 'clock-jump'],
-    ['What no lock on Sentinel survives', 'failover'],
+    ['Limits of every lock on Sentinel', 'failover'],
     ['Accepted', 'long-work'],
     ['Unavailable, as expected', 'node-crash-majority'],
     ['Safe', 'baseline'],
@@ -93,23 +98,35 @@ it('does not call a run safe whose expected violation did not appear', () => {
   expect(group).toMatchObject({ name: 'unproved', runs: [{ why: 'What was expected did not appear: violated.' }] });
 });
 
-describe.each(['terminal', 'html', 'markdown', 'junit'])('the %s report', (format) => {
-  const rendered = async (runs: readonly RunResult[]): Promise<string> => {
-    const all = reported({ runs, skipped: [] });
-    const text = await (await REPORTS[format]?.())?.({ ...all, display: { ...all.display, verbose: true } });
-    if (text === undefined || typeof text === 'string') return text ?? '';
-    let joined = '';
-    for await (const piece of text) joined += piece;
-    return joined;
-  };
+const renderedAs = async (format: string, runs: readonly RunResult[]): Promise<string> => {
+  const all = reported({ runs, skipped: [] });
+  const text = await (await REPORTS[format]?.())?.({ ...all, display: { ...all.display, verbose: true } });
+  if (text === undefined || typeof text === 'string') return text ?? '';
+  let joined = '';
+  for await (const piece of text) joined += piece;
+  return joined;
+};
 
+it.each(['terminal', 'html', 'markdown', 'junit', 'github', 'json'])(
+  'shows bugs, precautions and limits in the %s report',
+  async (format) => {
+    const text = await renderedAs(format, [LIMIT, { ...LAPSE, advice: 'Renew the lease.' }, breachedRun('late-release', FOREIGN_DELETE)]);
+    for (const words of ['It deletes another holder', 'DEL orders', 'DELEX', 'It does not renew its lease', 'Renew the lease.'])
+      expect(text).toContain(words);
+    expect(text).toMatch(/Limits of every lock on Sentinel|"limits": \[\s+\{\s+"scenarios": \[\s+"failover"/);
+  },
+);
+
+describe.each(['terminal', 'html', 'markdown', 'junit'])('the %s report', (format) => {
   it.each([
     [NO_MAJORITY, 'UNAVAILABLE'],
     [SLOW, 'TOO SLOW'],
     [ACCEPTED_BUG, 'ACCEPTED'],
     [LIMIT, 'NOT SAFE'],
   ])('has the same word for a run as the others: case %#', async (run, word) => {
-    const words = (await rendered([run, { ...run, scenario: 'other' }])).match(/\b(NOT SAFE|SAFE|Safe|UNAVAILABLE|TOO SLOW|ACCEPTED)\b/g);
+    const words = (await renderedAs(format, [run, { ...run, scenario: 'other' }])).match(
+      /\b(NOT SAFE|SAFE|Safe|UNAVAILABLE|TOO SLOW|ACCEPTED)\b/g,
+    );
     expect(new Set(words)).toEqual(new Set([word]));
   });
 });

@@ -1,30 +1,14 @@
 /** The scorecard: the answer of a command, and its runs in groups. The terminal, the page and Markdown all render this one value. */
 
 import { grouped } from '../../model/grouped.ts';
-import { list } from '../../model/phrases.ts';
-import { topologyInWords } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { isCustomLock } from '../outcome/own-mistakes.ts';
+import { isCustomLock, serversInWords } from '../outcome/limits.ts';
 import type { VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs, SkippedRun } from '../report.ts';
+import { type Entry, entriesByMistake } from './entries.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { type ScoredRun, scoredRun } from './scored-run.ts';
-
-/** A mistake of the lock, said once however many runs show it. */
-export interface Mistake {
-  readonly title: string;
-  /** Each continues `To change:`. */
-  readonly changes: readonly string[];
-  /** It also shows without any fault. */
-  readonly isWithoutFault: boolean;
-}
-
-export interface Entry {
-  /** Absent for runs whose cause is not known, or that did not fail. */
-  readonly mistake?: Mistake;
-  readonly runs: readonly ScoredRun[];
-}
 
 export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour' | 'needsAction'> {
   readonly title: string;
@@ -52,16 +36,6 @@ const WORST_FIRST: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
 
 const worstFirst = (one: ScoredRun, other: ScoredRun): number => WORST_FIRST.indexOf(other.word) - WORST_FIRST.indexOf(one.word);
 
-const entriesByMistake = (runs: readonly ScoredRun[]): Entry[] =>
-  [...grouped(runs, ({ advice }) => advice?.mistake ?? '')]
-    .map(([title, same]): Entry => {
-      const advices = same.flatMap(({ advice }) => advice ?? []);
-      const changes = [...new Set(advices.map(({ change }) => change))];
-      const isWithoutFault = advices.some((advice) => advice.isWithoutFault);
-      return { ...(title !== '' && { mistake: { title, changes, isWithoutFault } }), runs: same };
-    })
-    .toSorted((one, other) => Number(!one.mistake) - Number(!other.mistake));
-
 const groupOf = ({ name, label, colour, needsAction, meaning, ...definition }: GroupDefinition, members: readonly ScoredRun[]): Group => {
   const sorted = members.toSorted(worstFirst);
   const entries = definition.listsMistakes ? entriesByMistake(sorted) : [{ runs: sorted }];
@@ -83,7 +57,7 @@ export const scorecardOf = ({ runs: results, skipped, failure, isRepeat }: Omit<
       runs.length + skipped.length === 1,
     ),
     ...(isOneLock && { lock: { name: first.lock, isCustom: isCustomLock(first) } }),
-    servers: list([...new Set(results.flatMap(({ topology }) => (topology === '' ? [] : topologyInWords(topology))))]),
+    servers: serversInWords(results),
     groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) => groupOf(definition, inGroup(definition.name))),
     skipped,
     ...(failure !== undefined && { failure }),

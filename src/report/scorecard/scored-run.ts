@@ -1,11 +1,12 @@
 /** One run as a scorecard shows it: its word, its sign, and the reason in a sentence or two. */
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { findingOf } from '../outcome/open-finding.ts';
-import { type Advice, adviceFor } from '../outcome/own-mistakes.ts';
+import { type Mistake, mistakeInWords, mistakesOf } from '../outcome/own-mistakes.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
-import { type Colour, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
+import { type Colour, hitsLimit, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
 
 export interface ScoredRun {
   readonly result: RunResult;
@@ -15,8 +16,8 @@ export interface ScoredRun {
   readonly colour: Colour;
   readonly status: TestStatus;
   readonly why: string;
-  /** Absent if the lock has no known mistake in this run. */
-  readonly advice?: Advice;
+  /** Empty if the lock has no known mistake in this run. */
+  readonly mistakes: readonly Mistake[];
 }
 
 const coverageInWords = ({ checks, outcome }: RunResult): string => {
@@ -40,10 +41,14 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
   return verdict === 'holds' && asExpected ? coverageInWords(result) : reasonOf(result);
 };
 
+/** For formats that list runs without groups: the run's bugs, its missing precaution, or the limit that it hit. */
+export const classInWords = (result: RunResult, mistakes: readonly Mistake[]): string[] =>
+  hitsLimit(result) ? [`${limitsInWords([result])}: ${result.scenario}. ${LIMIT_IN_WORDS}`] : mistakes.flatMap(mistakeInWords);
+
 export const scoredRun = (result: RunResult, index: number): ScoredRun => {
   const word = verdictWord(result);
-  const advice = word === 'TOO SLOW' ? undefined : adviceFor(result);
-  const why = advice?.text ?? whyOf(result, word);
+  const mistakes = word === 'TOO SLOW' ? [] : mistakesOf(result);
+  const why = mistakes[0]?.text ?? whyOf(result, word);
   return {
     result,
     index,
@@ -51,6 +56,6 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
     colour: VERDICT_COLOURS[word],
     status: testStatusOf(result),
     why: result.accepted === undefined ? why : `${result.accepted}. ${why}`,
-    ...(advice && { advice }),
+    mistakes,
   };
 };

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Finding, RunResult } from '../../model/verdict.ts';
+import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
 import { check, result } from '../result.fixture.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { renderConclusion } from './conclusion.ts';
@@ -30,23 +31,32 @@ const card = (runs: readonly RunResult[], verbose = false): string =>
 
 it('begins with what is wrong with this lock, and what to change', () => {
   const skipped = [{ scenario: 'even-quorum', lock: 'python worker.py', reason: 'it is about independent Redis' }];
-  const own = { ...BAD, scenario: 'long-work', mistakes: ['mutual-exclusion:overrun'], inShort: 'Its lease is 3 s, the work took 5 s.' };
-  expect(renderScorecard(scorecardOf({ runs: [SAFE, OPEN, OF_ITS_KIND, own], skipped }), {}, PLAIN)).toMatchInlineSnapshot(`
+  const bugs = ['delayed-release', 'late-release'].map((scenario) => ({ ...breachedRun(scenario, FOREIGN_DELETE), topology: 'sentinel' }));
+  const lapse = { ...BAD, mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal', advice: 'Renew the lease.' } as const;
+  const lapses = ['long-work', 'latency'].map((scenario) => ({ ...lapse, scenario }));
+  expect(renderScorecard(scorecardOf({ runs: [SAFE, OPEN, OF_ITS_KIND, ...lapses, ...bugs], skipped }), {}, PLAIN)).toMatchInlineSnapshot(`
     "
      Your lock: python worker.py   on Sentinel, wanted by processes c1, c2, ...
 
-     Your lock is not safe: a bug shows in 1 of 4 runs
+     Your lock is not safe: a bug shows in 2 of 7 runs
 
      Bugs in your lock
-     ✗ A holder keeps working after its lease has ended
-       long-work  NOT SAFE  Its lease is 3 s, the work took 5 s.
-       To change: renew the lease until the work is done, or use a lease that outlasts the
-       work. Never start work on an expired lease.
+     ✗ It deletes another holder's key                           delayed-release, late-release
+         0.41 s  c1 → redis-1  GET orders                     "c1-7f3a", held back by the test
+                                                              for 3.1 s
+         3.00 s  redis-1       orders expires
+         3.05 s  c2 → redis-1  SET orders c2-91be NX PX 3000  OK
+         3.51 s  c1 → redis-1  DEL orders                     1, and the key was c2's
+       Compare and delete in one request: a script, or DELEX … IFEQ.
+
+     Precautions it does not take
+     ! It does not renew its lease, so longer work loses the lock           long-work, latency
+       Renew the lease.
 
      Nothing was proved here
      ? latency  INCONCLUSIVE  The lock was never wanted by two at once.
 
-     What no lock on Sentinel survives: crash-restart
+     Limits of every lock on Sentinel: crash-restart
        This is no sign of a bug in your code: even a correct lock of this kind can fail here.
        A scenario may move to this group once its bug is fixed.
      Safe: baseline
@@ -61,7 +71,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
      How to accept known failures, so that the exit code is 0:
      node_modules/redlock-chaos/docs/ci.md
      What to do where nothing was proved: node_modules/redlock-chaos/docs/inconclusive.md
-     The full report of long-work:
+     The full report of delayed-release:
      npx redlock-chaos check .redlock-chaos/1201-0412-failover-sentinel-7f3a
      All runs on one page: npx redlock-chaos report --open
 
@@ -71,10 +81,10 @@ it('begins with what is wrong with this lock, and what to change', () => {
 
 it('finds no bug in a correct lock, and explains on demand what no such lock survives', () => {
   expect(card([SAFE, OF_ITS_KIND])).toMatch(
-    /No bug found in your lock, but 1 of 2 runs hit a limit of this kind of lock\n\n What no lock on Sentinel survives: crash-restart\n {3}This is no sign of a bug in your code.*\n.*once its bug is fixed\.\n Safe: baseline\n/,
+    /No bug found in your lock, but 1 of 2 runs hit a limit of this kind of lock\n\n Limits of every lock on Sentinel: crash-restart\n {3}This is no sign of a bug in your code.*\n.*once its bug is fixed\.\n Safe: baseline\n/,
   );
   expect(card([SAFE, OF_ITS_KIND])).not.toContain('NOT SAFE');
-  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/survives\n.*no sign of a bug.*\n.*\n ✗ crash-restart {2}NOT SAFE {2}c3 got the lock/);
+  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*no sign of a bug.*\n.*\n ✗ crash-restart {2}NOT SAFE {2}c3 got the lock/);
 });
 
 it('prints the options that accept the limits, once no bug is left that they would accept too', () => {
@@ -98,70 +108,20 @@ it('says after a single repeated run that it is not the full answer', () => {
   expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain('Only earlier failures were repeated');
 });
 
-it('says that the program is wrong where no fault was, and not that a fencing token helps', () => {
-  const finding = {
-    check: 'mutual-exclusion',
-    class: 'split-brain',
-    text: '',
-    contenders: [],
-    lines: [],
-    counts: true,
-    withoutFault: true,
-  };
-  const checks = [check('mutual-exclusion', 'fail', '', '', [finding as Finding])];
-  const text = card([{ ...BAD, scenario: 'baseline', mistakes: ['mutual-exclusion:split-brain'], checks }, SAFE]);
-  expect(text.replace(/\s+/g, ' ')).toContain(
-    'No fault excuses this: the lock, or the program around it, is wrong. To change: check and take the lock in one request',
+it('says what was seen, and gives no advice, where the cause is not known', () => {
+  expect(card([{ ...BAD, mistakes: ['mutual-exclusion:split-brain'] }, SAFE])).toMatch(
+    /Bugs in your lock\n ✗ It admits a second holder while the first has the lock\n +failover +NOT SAFE +c3 got the lock.*\n.*the key\.\n\n/,
   );
-  expect(text).not.toContain('fencing');
 });
 
-it('has other advice for a holder that was held up by a fault that our own lock withstands', () => {
-  const overrun = { check: 'mutual-exclusion', class: 'overrun', text: '', contenders: [], lines: [], counts: true } as const;
-  const checks = [check('mutual-exclusion', 'fail', '', '', [overrun]), { ...coverage, values: { faults: 0, injected: 1 } }];
-  const text = card([{ ...BAD, scenario: 'pause-holder-before', mistakes: ['mutual-exclusion:overrun'], checks }, SAFE]);
-  expect(text).toContain('After a delay, a holder does not check');
-  expect(text.replace(/\s+/g, ' ')).toContain('To stop it, print `lost KEY`');
-});
-
-it('names another source of fencing tokens where a fault made the counter fall back', () => {
-  const finding = { check: 'fencing', text: 'Token 9 was given twice.', contenders: [], lines: [], counts: true } as const;
-  const advice = (injected: number): string => {
-    const checks = [check('fencing', 'fail', '', '', [finding]), { ...coverage, values: { faults: 0, injected } }];
-    return card([{ ...BAD, mistakes: ['fencing'], checks }, SAFE]).replace(/\s+/g, ' ');
-  };
-  expect(advice(0)).toContain('from a single counter that only increases');
-  expect(advice(1)).toContain('from a store that survives the loss of a server, such as etcd');
-});
-
-it('advises a lock on several servers to count the votes', () => {
-  const finding = { check: 'mutual-exclusion', class: 'split-brain', text: '', contenders: [], lines: [], counts: true } as const;
-  const checks = [check('mutual-exclusion', 'fail', '', '', [finding])];
-  const text = card([{ ...BAD, topology: 'independent', mistakes: ['mutual-exclusion:split-brain'], checks }, SAFE]);
-  expect(text.replace(/\s+/g, ' ')).toContain('if and only if a majority of the servers has confirmed it');
-});
-
-it('tells what went wrong first', () => {
-  const overlap = (name: 'overrun' | 'split-brain', line: number) =>
-    ({ check: 'mutual-exclusion', class: name, text: '', contenders: [], lines: [1, line], counts: true }) as const;
-  const advice = (overrun: number): string => {
-    const checks = [check('mutual-exclusion', 'fail', '', '', [overlap('overrun', overrun), overlap('split-brain', 50)])];
-    return card([{ ...BAD, mistakes: ['mutual-exclusion:overrun', 'mutual-exclusion:split-brain'], checks }]).replace(/\s+/g, ' ');
-  };
-  expect(advice(10)).toContain('To change: renew the lease');
-  expect(advice(90)).toContain('To change: check and take the lock in one request');
-});
-
-it('blames the release if a deleted key let the second holder in, whatever was released later', () => {
-  const finding = { text: 'a later release', contenders: [], counts: true } as const;
-  const overlap = { ...finding, check: 'mutual-exclusion', class: 'split-brain', lines: [1, 50] } as const;
-  const release = { ...finding, check: 'release', lines: [60, 90] } as const;
-  const checks = [check('mutual-exclusion', 'fail', '', '', [overlap]), check('release', 'fail', '', '', [release])];
-  const adviceAfter = (...mistakes: readonly string[]): string => card([{ ...BAD, mistakes, checks }]).replace(/\s+/g, ' ');
-  expect(adviceAfter('release', 'mutual-exclusion:split-brain')).toMatch(
-    /c3 got the lock.*To change: release and renew the lock only while/,
-  );
-  expect(adviceAfter('mutual-exclusion:split-brain', 'release')).toContain('To change: check and take the lock in one request');
+it('lists a run with two bugs under both', () => {
+  const renewal = { ...FOREIGN_DELETE, name: 'release:foreign-renewal' } as const;
+  const text = card([breachedRun('late-extend', FOREIGN_DELETE, renewal), breachedRun('late-release', FOREIGN_DELETE)]);
+  expect(text).toContain('bugs show in 2 of 2 runs');
+  expect(text.match(/✗.*/g)?.map((line) => line.replace(/ +/g, ' '))).toEqual([
+    "✗ It deletes another holder's key late-extend, late-release",
+    "✗ It prolongs another holder's key late-extend",
+  ]);
 });
 
 it('recommends no consensus system to a lock on etcd', () => {
@@ -218,19 +178,6 @@ it('recommends no consensus system against an overrun', () => {
   expect(card([{ ...OF_ITS_KIND, checks }])).toContain('use a fencing token that the resource checks.');
 });
 
-it("gives the advice of the lock's kind of server", () => {
-  const own = { ...BAD, mistakes: ['mutual-exclusion:split-brain'] };
-  expect(card([{ ...own, topology: 'kubernetes' }])).toContain('resourceVersion');
-  expect(card([own])).not.toContain('resourceVersion');
-});
-
-it('advises waiting for replicas only where replicas can lag', () => {
-  const checks = [{ ...coverage, values: { injected: 1 } }];
-  const adviceOn = (topology: string): string => card([{ ...BAD, topology, mistakes: ['mutual-exclusion:split-brain'], checks }]);
-  expect(adviceOn('sentinel')).toContain('replicas');
-  expect(adviceOn('etcd-single')).not.toContain('replicas');
-});
-
 it('explains a bug by its own finding, and not by an overlap that every lock has', () => {
   const finding = { contenders: [], lines: [], counts: true } as const;
   const checks = [
@@ -257,7 +204,7 @@ it('marks a scenario that fails by chance, unless the lock has a mistake of its 
       { ...PLAIN, width: 200 },
     );
   expect(shown(SAFE)).toContain('Safe: baseline, switch (fails only in some runs)\n');
-  expect(shown(OF_ITS_KIND)).toContain('survives: switch (fails only in some runs)\n');
+  expect(shown(OF_ITS_KIND)).toContain('on Sentinel: switch (fails only in some runs)\n');
   expect(shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' })).toContain(
     'Accepted: switch (fails only in some runs; a grant is lost)',
   );

@@ -1,14 +1,15 @@
 /** The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the names of the other runs. */
 import { basename } from 'node:path';
-import { WITHOUT_FAULT } from '../outcome/own-mistakes.ts';
 import type { TestStatus } from '../outcome/test-status.ts';
 import type { SkippedRun } from '../report.ts';
+import { type Entry, scenariosOf } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
-import type { Entry, Group, Scorecard } from '../scorecard/scorecard.ts';
+import type { Group, Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo, widthOf } from '../text/columns.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
+import { drawMistake } from './mistake.ts';
 
 export interface ScorecardOptions {
   /** Also explains the runs that need no action. */
@@ -36,7 +37,7 @@ export const renderScorecard = (
   const sections = [
     [` ${style.bold(`Your lock: ${style.text(lock?.name ?? '')}`)}   ${style.dim(`on ${servers}, wanted by processes c1, c2, ...`)}`],
     headlineLines(card, style),
-    ...groups.filter(isExplained).map((group) => explainedGroup(group, occasional, style)),
+    ...groups.filter(isExplained).map((group) => explainedGroup(group, { occasional, verbose }, style)),
     verbose
       ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim))
       : [
@@ -98,7 +99,11 @@ const meaningLines = ({ meaning }: Group, style: Style): string[] =>
 
 const SIGNS = { failed: 'fail', error: 'unsure', passed: 'pass' } as const satisfies Readonly<Record<TestStatus, keyof Style>>;
 
-const explainedGroup = (group: Group, occasional: ReadonlySet<string>, style: Style): string[] => {
+const explainedGroup = (
+  group: Group,
+  { occasional, verbose }: { occasional: ReadonlySet<string>; verbose: boolean },
+  style: Style,
+): string[] => {
   const { title, entries, runs } = group;
   const widest = (text: (run: ScoredRun) => string): number => runs.reduce((width, run) => Math.max(width, widthOf(text(run))), 0);
   const [scenarioWidth, wordWidth] = [widest(({ result }) => style.text(result.scenario)), widest(({ word }) => word)];
@@ -111,12 +116,10 @@ const explainedGroup = (group: Group, occasional: ReadonlySet<string>, style: St
   };
   const entryLines = ({ mistake, runs: members }: Entry): string[] => {
     if (!mistake) return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
-    const advice = [...(mistake.isWithoutFault ? [WITHOUT_FAULT] : []), ...mistake.changes.map((change) => `To change: ${change}`)];
-    return [
-      ` ${style.red(style.fail)} ${style.bold(mistake.title)}`,
-      ...members.flatMap((run) => row(run, ' ')),
-      ...advice.flatMap((sentence) => wrap(style.text(sentence), style.width, '   ')),
-    ];
+    // A proof or a precaution says what happened. Otherwise each run does.
+    const isNamed = mistake.breach !== undefined || mistake.kind === 'precaution';
+    const seen = verbose || !isNamed ? members.flatMap((run) => row(run, ' ')) : [];
+    return drawMistake({ ...mistake, seen, ...(isNamed && { scenarios: scenariosOf(mistake.shownBy) }) }, style);
   };
   return [
     ` ${style.bold(style.text(title))}`,
@@ -127,7 +130,7 @@ const explainedGroup = (group: Group, occasional: ReadonlySet<string>, style: St
 
 /** A baseline would accept the lock's own failures too, so it is offered only when none is left. */
 const hasOnlyLimits = (groups: readonly Group[]): boolean =>
-  groups.some(({ name }) => name === 'limits') && !groups.some(({ name }) => name === 'bugs' || name === 'slow');
+  groups.some(({ name }) => name === 'limits') && !groups.some(({ name }) => name === 'bugs' || name === 'precautions' || name === 'slow');
 
 const RUN_ALL_FIRST = 'Next, run all scenarios: only some were run here, and others may fail too. Accept the limits after that full run.';
 
@@ -144,12 +147,12 @@ const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): s
 
 const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style): string[] => {
   const has = (name: Group['name']): boolean => groups.some((group) => group.name === name);
-  const hasUnexplainedBug = groups.some(({ name, entries }) => name === 'bugs' && entries.some(({ mistake }) => !mistake));
+  const hasUnexplainedBug = groups.some(({ name, entries }) => name === 'bugs' && entries.some(({ mistake }) => !mistake?.advice.length));
   const hasNoRemedy = has('limits') || hasUnexplainedBug;
   return [
     ...groups.flatMap(({ advice }) => advice ?? []),
     ...(hasNoRemedy ? [`Which lock to use: ${style.page('which-lock.md')}`] : []),
-    ...(offersBaseline && hasNoRemedy && !hasOnlyLimits(groups)
+    ...(offersBaseline && (hasNoRemedy || has('precautions')) && !hasOnlyLimits(groups)
       ? [`How to accept known failures, so that the exit code is 0: ${style.page('ci.md')}`]
       : []),
     ...(has('unproved') ? [`What to do where nothing was proved: ${style.page('inconclusive.md')}`] : []),

@@ -3,7 +3,8 @@ import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
-import { adviceFor, adviceInWords, LIMIT_IN_WORDS } from '../outcome/own-mistakes.ts';
+import { isCustomLock, LIMIT_IN_WORDS } from '../outcome/limits.ts';
+import { mistakesOf } from '../outcome/own-mistakes.ts';
 import { hitsLimit, isKnownBroken, VERDICT_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
@@ -17,6 +18,7 @@ import { drawChecks } from './draw-checks.ts';
 import { drawFigures } from './draw-figures.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { drawFooter } from './footer.ts';
+import { drawMistake } from './mistake.ts';
 
 /** `timeline`: undefined if there is nothing to draw. `history`: the file's name, if it is not in the run's folder. */
 export const renderTerminal = (
@@ -37,6 +39,7 @@ export const renderTerminal = (
       paragraphs([...result.outcome, ...(hitsLimit(result) ? [LIMIT_IN_WORDS] : []), ...lockAdvice(result, style)], style),
       style,
     ),
+    mistakeLines(result, style),
     titled('DOUBTS', paragraphs([...firstDoubts(result.doubts), ...doubtAdvice(result, style)], style), style),
     titled('RUNS', tryLines(result, style, options.cwd), style),
     drawFooter(result, style, history),
@@ -74,8 +77,17 @@ const firstDoubts = (doubts: readonly string[]): readonly string[] =>
 /** Empty for a history from another tool: its lock is not known. */
 const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
   if (!['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) || result.lock === '' || isKnownBroken(result)) return [];
-  const advice = adviceFor(result);
-  return [advice ? adviceInWords(advice) : `Which lock to use instead: ${style.page('which-lock.md')}`];
+  const hasAdvice = isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
+  return hasAdvice ? [] : [`Which lock to use instead: ${style.page('which-lock.md')}`];
+};
+
+/** WHY already says what was seen, so only a mistake with a known cause is added. The mistakes of built-in locks need no advice. */
+const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
+  const isCustom = isCustomLock(result);
+  const mistakes = mistakesOf(result).filter(({ advice, breach }) => (isCustom ? advice !== undefined : breach !== undefined));
+  const title = mistakes[0]?.kind === 'precaution' ? 'PRECAUTIONS IT DOES NOT TAKE' : `BUGS IN ${isCustom ? 'YOUR' : 'THIS'} LOCK`;
+  const lines = mistakes.flatMap((mistake) => drawMistake({ ...mistake, advice: [mistake.advice ?? []].flat() }, style));
+  return titled(title, lines, style);
 };
 
 /** The page lists each doubt, and what to do about it. */

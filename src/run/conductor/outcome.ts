@@ -30,6 +30,8 @@ export const judgedOutcome = (judged: Judged) =>
     outcome: judged.outcome,
     ...(judged.inShort !== undefined && { inShort: judged.inShort }),
     ...(judged.mistakes && { mistakes: judged.mistakes }),
+    ...(judged.precaution && { precaution: judged.precaution }),
+    ...(judged.advice !== undefined && { advice: judged.advice }),
     doubts: judged.doubts,
   }) satisfies Partial<RunResult>;
 

@@ -13,8 +13,6 @@ export const kubernetes = defineLayout({
       abilities: ['protocol', 'sole-server'],
       grants: 'one',
       needs: 'one',
-      splitBrainAdvice:
-        "take another's Lease only after its whole leaseDurationSeconds, write it with the resourceVersion that you have read, and give each holder an identity of its own.",
     },
   },
   downloads: { 'kube-apiserver': 'https://kubernetes.io/releases/download' },

@@ -1,0 +1,33 @@
+/** Finds the precaution that would have prevented an overlap in which the lock broke no duty. */
+
+import type { PrecautionName } from '../../model/duty.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { DiagnosedOverlap } from './cause.ts';
+import type { Facts } from './facts.ts';
+
+/** Undefined if the history shows no missing precaution: for example, the lock renews, and stopped without a fault. */
+export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): PrecautionName | undefined => {
+  const { cause, overlap } = finding;
+  if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
+  if (cause.kind === 'self-driven' && finding.class === 'overrun') return afterLapse(finding, overlap.later.enterAt, facts);
+  if (cause.kind !== 'overrun') return undefined;
+  const { hold, grant } = cause.earlier;
+  const { lease = 0 } = facts.run.lock;
+  // Most of the lease had gone before the work began, and a whole lease would have been enough.
+  const isLate = grant.firstLeaseEnd - hold.enterAt < lease / 2 && hold.certainAt - hold.enterAt < lease;
+  if (hold.enterAt >= cause.lostAt || (isLate && !facts.renews)) return 'no-validity-check';
+  return afterLapse(finding, cause.lostAt, facts);
+};
+
+/** The holder entered in time, and its lock ended at `lostAt`. */
+const afterLapse = ({ overlap: { earlier } }: DiagnosedOverlap, lostAt: Nanos, facts: Facts): PrecautionName | undefined => {
+  const { timeout, hiddenLease } = facts.run.lock;
+  const obstacles = facts.faultsAround(earlier.contender, earlier.enterAt, lostAt);
+  const needsRenewal = !facts.renews && (timeout !== undefined || hiddenLease !== undefined);
+  // No renewal passes a fault that lasts until the lease ends.
+  if (needsRenewal && !obstacles.some((fault) => isBlocking(fault.kind) && fault.healedAt >= lostAt)) return 'no-renewal';
+  return obstacles.length > 0 || earlier.lossReported ? 'no-lost-signal' : undefined;
+};
+
+const isBlocking = (kind: string): boolean => !effectsOf(kind).delaysLinks;

@@ -1,0 +1,60 @@
+/** Says what to change in a lock that broke no duty, if a missing precaution or a certain cause shows it. A breach has its own advice. */
+
+import type { PrecautionName } from '../../model/duty.ts';
+import type { CheckResult, RunResult } from '../../model/verdict.ts';
+import type { Cause, DiagnosedOverlap } from '../cause/cause.ts';
+import type { Facts } from '../cause/facts.ts';
+import { precautionBehind } from '../cause/precaution.ts';
+import { leadingMistake } from '../verdict/leading-mistake.ts';
+
+export type Remedy = Pick<RunResult, 'precaution' | 'advice'>;
+
+const STOP_THE_WORK = 'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
+
+const precautionAdvice = (precaution: PrecautionName, { run: { lock } }: Facts): string => {
+  if (precaution === 'no-renewal') return 'Renew the lease until the work is done, or use a lease that outlasts the work.';
+  if (precaution === 'no-validity-check')
+    return 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.';
+  const moment =
+    lock.timeout === undefined
+      ? 'Stop the work when the connection that holds the lock ends or stops answering.'
+      : `Count the ${lock.lease === undefined ? 'session' : 'lease'} from when the last confirmed renewal was sent, and stop the work before it can end.`;
+  return lock.evidence === 'self-driven' ? moment : `${moment} ${STOP_THE_WORK}`;
+};
+
+const ONLY_ITS_OWN = 'Release and renew the lock only while it is yours: compare the owner and change the key in one request.';
+
+/** Only causes that the history proves. */
+const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
+  'early-release': 'Release the lock only after the work has ended.',
+  'error-as-grant': 'Treat an error or a timeout as a refusal, and enter only on a reply that grants the lock.',
+  'same-token': 'Give each holder its own identity on the server: a unique token, or a session or connection that no other holder uses.',
+  'stolen-key': ONLY_ITS_OWN,
+  minority: 'Enter only after a majority of the servers has granted the lock.',
+};
+
+/** These checks observe the mistake itself. */
+const checkAdvice = (name: string, checks: readonly CheckResult[]): string | undefined => {
+  const findings = checks.flatMap((check) => (check.name === name ? check.findings.filter(({ counts }) => counts) : []));
+  if (findings.length === 0) return undefined;
+  if (name === 'release') return ONLY_ITS_OWN;
+  if (name === 'continuity') return 'Renew the lock only while it is yours. If a renewal is refused, stop the work.';
+  if (name !== 'fencing') return undefined;
+  return findings.some(({ withoutFault }) => withoutFault)
+    ? 'Take the fencing tokens from a single counter that only increases.'
+    : 'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
+};
+
+export const remedyOf = (
+  { mistakes = [], checks }: Pick<RunResult, 'mistakes' | 'checks'>,
+  overlap: DiagnosedOverlap | undefined,
+  facts: Facts,
+): Remedy => {
+  const mistake = leadingMistake(mistakes);
+  if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
+  const explained = overlap && mistake === `${overlap.check}:${overlap.class}` ? overlap : undefined;
+  const precaution = mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);
+  if (precaution) return { precaution, advice: precautionAdvice(precaution, facts) };
+  const advice = explained ? CAUSE_ADVICE[explained.cause.kind] : checkAdvice(mistake, checks);
+  return advice === undefined ? {} : { advice };
+};

@@ -1,0 +1,12 @@
+/** Chooses the mistake that a report names for a run. */
+
+/** A holder outlived its lease. */
+const LAPSES: readonly string[] = ['mutual-exclusion:overrun', 'mutual-exclusion:expired-grant'];
+
+const OF_A_LAPSE: readonly string[] = [...LAPSES, 'grant', 'ledger'];
+
+/** The judge puts the cause of an overlap first. A lapse needs no bug, so any other mistake beside it matters more. */
+export const leadingMistake = (mistakes: readonly string[]): string | undefined => {
+  const [first = ''] = mistakes;
+  return (LAPSES.includes(first) ? mistakes.find((name) => !OF_A_LAPSE.includes(name)) : undefined) ?? mistakes[0];
+};

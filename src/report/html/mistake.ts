@@ -1,0 +1,23 @@
+/** A bug or a missing precaution on the page: its title, its proof, and the advice. */
+import type { Breach } from '../../model/duty.ts';
+import type { Mistake } from '../outcome/own-mistakes.ts';
+import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { sequenceDiagram } from './sequence-diagram.ts';
+import { html } from './text.ts';
+
+interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
+  readonly breach?: Breach | undefined;
+  readonly advice: readonly string[];
+}
+
+/** `elsewhere`: runs that show it too, and stand under another bug. */
+export const mistakeOf = ({ kind, title, breach, advice }: ShownMistake, elsewhere: readonly ScoredRun[] = []): string => {
+  const links = elsewhere.map(({ index, result }) => `<a href="#run-${index}">${html(result.scenario)}</a>`);
+  return [
+    `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
+    breach ? sequenceDiagram(breach) : '',
+    ...advice.map((text) => `<p class="change"><b>To change:</b> ${html(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>')}</p>`),
+    links.length === 0 ? '' : `<p><small>Seen beside another bug in ${links.join(', ')}.</small></p>`,
+    '</div>\n',
+  ].join('');
+};

@@ -1,0 +1,93 @@
+/** Draws the proof of a breach as a sequence diagram in SVG: a lifeline for each party, and a row for each request or event. */
+import type { Breach, ProofLine } from '../../model/duty.ts';
+import { isContenderName } from '../../model/scenario.ts';
+import { proofInWords, proofTime } from '../outcome/proof-in-words.ts';
+import { widthOf } from '../text/columns.ts';
+import { escapeControls } from '../text/escape.ts';
+import { wrap } from '../text/wrap.ts';
+import { html } from './text.ts';
+
+/** In pixels. The labels have a monospace font of 12 px. */
+const CHARACTER = 7.3;
+const LINE = 16;
+const TIME_COLUMN = 64;
+const HEAD = 26;
+const ROW_GAP = 12;
+
+/** The characters in a line of a label, by the number of lifelines. */
+const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
+
+/** The first contender, the servers, the other contenders, and the test. So most arrows cross no lifeline. */
+const partiesOf = (proof: readonly ProofLine[]): string[] => {
+  const all = [...new Set(proof.flatMap(({ actor, node }) => (node === undefined ? [actor] : [actor, node])))];
+  const senders = all.filter((name) => isContenderName(name) || proof.some(({ actor, node }) => actor === name && node !== undefined));
+  const others = all.filter((name) => !senders.includes(name) && name !== 'test');
+  return [...new Set([...senders.slice(0, 1), ...others, ...senders.slice(1), ...all])];
+};
+
+const label = (lines: readonly string[], x: number, top: number, kind: string): string =>
+  lines.map((line, index) => `<text class="${kind}" x="${x}" y="${top + (index + 1) * LINE - 4}">${html(line)}</text>`).join('');
+
+const arrow = (from: number, to: number, y: number, kind: string): string => {
+  const back = to - Math.sign(to - from) * 8;
+  return `<path class="${kind}" d="M${from} ${y}H${back}"/><path class="tip" d="M${to} ${y}L${back} ${y - 4}V${y + 4}Z"/>`;
+};
+
+const box = (lines: readonly string[], x: number, top: number, height: number, kind: string): string => {
+  const width = Math.round(Math.max(0, ...lines.map(widthOf)) * CHARACTER) + 16;
+  return `<rect class="${kind}" x="${x - width / 2}" y="${top}" width="${width}" height="${height}" rx="4"/>`;
+};
+
+interface Row {
+  readonly svg: string;
+  readonly height: number;
+}
+
+interface Layout {
+  readonly xOf: (party: string) => number;
+  readonly linesOf: (text: string) => string[];
+}
+
+const eventRow = ({ actor, text, outcome }: ProofLine, top: number, { xOf, linesOf }: Layout): Row => {
+  const lines = linesOf(outcome === undefined ? text : `${text}: ${outcome}`);
+  const height = lines.length * LINE + 6;
+  return { svg: box(lines, xOf(actor), top, height, 'event') + label(lines, xOf(actor), top + 3, 'said'), height };
+};
+
+/** The request stands above its arrow, and the outcome below the arrow of the reply. */
+const requestRow = ({ actor, text, outcome }: ProofLine, node: string, top: number, { xOf, linesOf }: Layout): Row => {
+  const [from, to] = [xOf(actor), xOf(node)];
+  const middle = (from + to) / 2;
+  const [asked, answered] = [linesOf(text), linesOf(outcome ?? '')];
+  const sentAt = top + asked.length * LINE + 4;
+  const request = label(asked, middle, top, 'said') + arrow(from, to, sentAt, 'request');
+  if (answered.length === 0) return { svg: request, height: sentAt + 4 - top };
+  const repliedAt = sentAt + 11;
+  const reply = arrow(to, from, repliedAt, 'reply') + label(answered, middle, repliedAt + 3, 'outcome');
+  return { svg: request + reply, height: repliedAt + 3 + answered.length * LINE - top };
+};
+
+export const sequenceDiagram = (breach: Breach): string => {
+  const parties = partiesOf(breach.proof);
+  if (parties.length === 0) return '';
+  const characters = labelWidth(parties.length);
+  const lane = Math.round(characters * CHARACTER) + 24;
+  const layout: Layout = {
+    xOf: (party) => TIME_COLUMN + lane * (parties.indexOf(party) + 0.5),
+    linesOf: (text) => wrap(escapeControls(text), characters, ''),
+  };
+  let top = HEAD + ROW_GAP;
+  const rows = breach.proof.map((line) => {
+    const { svg, height } = line.node === undefined ? eventRow(line, top, layout) : requestRow(line, line.node, top, layout);
+    const time = label([proofTime(line.at, breach)], TIME_COLUMN - 8, top + 3, 'moment');
+    top += height + ROW_GAP;
+    return `<g>${time}${svg}</g>`;
+  });
+  const lifelines = parties.map((party) => {
+    const [x, name] = [layout.xOf(party), layout.linesOf(party).slice(0, 1)];
+    return `<path class="lifeline" d="M${x} ${HEAD}V${top}"/>${box(name, x, 1, HEAD - 1, 'party')}${label(name, x, 6, 'title')}`;
+  });
+  const width = TIME_COLUMN + lane * parties.length;
+  const inWords = html(proofInWords(breach).join('; ').replace(/ +/g, ' '));
+  return `<div class="sequence"><svg role="img" aria-label="${inWords}" width="${width}" viewBox="0 0 ${width} ${top}">${lifelines.join('')}\n${rows.join('\n')}</svg></div>`;
+};

@@ -1,0 +1,33 @@
+/** Recognises and names the failures that every lock of a kind has. */
+
+import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { list } from '../../model/phrases.ts';
+import { topologyInWords } from '../../model/topology.ts';
+import type { RunResult } from '../../model/verdict.ts';
+
+type OnServers = Pick<RunResult, 'topology'>;
+
+/** Logs have no lock. */
+export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean => lock !== '' && !LOCKS.some(({ name }) => name === lock);
+
+/** The built-in lock of the same kind also fails in this scenario. */
+export const failsForEveryLockOfItsKind = (result: RunResult): boolean => result.mistakes?.length === 0 && isCustomLock(result);
+
+/** `one Redis and Sentinel`. One ZooKeeper is not named beside a ZooKeeper ensemble. Empty for logs. */
+export const serversInWords = (runs: readonly OnServers[]): string => {
+  const all = new Set(runs.flatMap(({ topology }) => topology || []));
+  return list(
+    [...all].filter((topology) => !topology.endsWith('-single') || !all.has(topology.replace('-single', ''))).map(topologyInWords),
+  );
+};
+
+/** `Limits of every lock on one Redis`. PostgreSQL has two kinds of lock, and they survive different faults. */
+export const limitsInWords = (runs: readonly OnServers[]): string => {
+  // There is no built-in lock to compare with.
+  if (runs.some(({ topology }) => topology === 'other')) return 'Usual limits of locks of this kind';
+  const lock = runs.some(({ topology }) => topology.startsWith('postgresql')) ? 'lock of this kind' : 'lock';
+  return `Limits of every ${lock} on ${serversInWords(runs)}`;
+};
+
+/** Explains that heading, and the verdict of each such run. */
+export const LIMIT_IN_WORDS = 'This is no sign of a bug in your code: even a correct lock of this kind can fail here.';

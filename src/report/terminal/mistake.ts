@@ -1,0 +1,33 @@
+/** Draws a bug or a missing precaution in the terminal: its title, the scenarios that show it, its proof, and the advice. */
+import type { Breach } from '../../model/duty.ts';
+import type { Mistake } from '../outcome/own-mistakes.ts';
+import { widthOf } from '../text/columns.ts';
+import type { Style } from '../text/style.ts';
+import { wrap } from '../text/wrap.ts';
+import { drawProof } from './proof.ts';
+
+export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title'> {
+  readonly breach?: Breach | undefined;
+  readonly advice: readonly string[];
+  readonly scenarios?: readonly string[];
+  /** Finished lines on what was seen, which stand above the advice. */
+  readonly seen?: readonly string[];
+}
+
+/** The scenarios stand at the right edge, or below if they do not fit. */
+const heading = ({ kind, title, scenarios = [] }: DrawnMistake, style: Style): string[] => {
+  const sign = kind === 'bug' ? style.red(style.fail) : style.yellow('!');
+  const names = style.text(scenarios.join(', '));
+  const [first = '', ...more] = wrap(style.text(title), style.width - 3, '');
+  const gap = style.width - 3 - widthOf(first) - widthOf(names);
+  const start = ` ${sign} ${style.bold(first)}`;
+  if (names !== '' && more.length === 0 && gap >= 3) return [`${start}${' '.repeat(gap)}${names}`];
+  return [start, ...more.map((line) => `   ${style.bold(line)}`), ...(names === '' ? [] : wrap(`in ${names}`, style.width, '   '))];
+};
+
+export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => [
+  ...heading(mistake, style),
+  ...(mistake.breach ? drawProof(mistake.breach, style) : []),
+  ...(mistake.seen ?? []),
+  ...mistake.advice.flatMap((sentence) => wrap(style.text(sentence), style.width, '   ')),
+];
