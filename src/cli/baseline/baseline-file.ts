@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { type Accepted, type BaselineChange, checkAccepts } from '../../judge/baseline/baseline.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
+import { isRecord } from '../../model/is-record.ts';
 import { readYaml } from '../../model/read-yaml.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { writtenDate } from './written-date.ts';
@@ -25,9 +26,7 @@ const entrySchema = z.strictObject({
 
 /** `Scenario:` is `scenario:`. */
 const withLowerCaseKeys = (entry: unknown): unknown =>
-  typeof entry === 'object' && entry !== null && !Array.isArray(entry)
-    ? Object.fromEntries(Object.entries(entry).map(([name, value]) => [name.trim().toLowerCase(), value]))
-    : entry;
+  isRecord(entry) ? Object.fromEntries(Object.entries(entry).map(([name, value]) => [name.trim().toLowerCase(), value])) : entry;
 
 const entryOf = (value: unknown, where: string): Accepted => {
   const { data, error } = entrySchema.safeParse(withLowerCaseKeys(value));
@@ -56,7 +55,7 @@ export interface BaselineFile {
 const RECORD = 'knownScenarios';
 const recordSchema = z.strictObject({ [RECORD]: z.array(z.string()) });
 
-const isRecord = (item: unknown): boolean => typeof item === 'object' && item !== null && RECORD in item;
+const isScenarioRecord = (item: unknown): boolean => typeof item === 'object' && item !== null && RECORD in item;
 
 const scenariosIn = (record: unknown, file: string): string[] => {
   const { data, error } = recordSchema.safeParse(record);
@@ -74,8 +73,8 @@ export const readBaseline = (file: string): BaselineFile => {
     throw unreadable(file, cause);
   }
   const items = [content ?? []].flat();
-  const entries = items.flatMap((item, at) => (isRecord(item) ? [] : entryOf(item, `${file}, entry ${at + 1}`)));
-  const records = items.filter(isRecord);
+  const entries = items.flatMap((item, at) => (isScenarioRecord(item) ? [] : entryOf(item, `${file}, entry ${at + 1}`)));
+  const records = items.filter(isScenarioRecord);
   return { entries, ...(records.length > 0 && { knownScenarios: records.flatMap((record) => scenariosIn(record, file)) }) };
 };
 

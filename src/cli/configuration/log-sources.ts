@@ -2,11 +2,9 @@
 import { type LogSource, MESSAGE_KINDS, SOURCE_KINDS } from '../../judge/logs/sources/log-source.ts';
 import { literalsOf } from '../../judge/logs/wording/template.ts';
 import { UsageError } from '../../model/errors.ts';
+import { isRecord } from '../../model/is-record.ts';
 
 const EXAMPLE = "Such as `sources: { billing: { enter: 'BEGIN job {key}', exit: 'END job {key}' } }`.";
-
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** `exitIfHeld` is written `exit-if-held`. */
 const KEYS = new Map(MESSAGE_KINDS.map((kind) => [kind.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), kind]));
@@ -21,7 +19,7 @@ const messagesOf = (place: string, value: unknown): string[] =>
 
 const sourceOf = (name: string, entry: unknown): LogSource => {
   const place = `sources.${name}`;
-  if (!isMap(entry)) throw new UsageError(`${place}: it has no messages`, { hint: EXAMPLE });
+  if (!isRecord(entry)) throw new UsageError(`${place}: it has no messages`, { hint: EXAMPLE });
   const { kind: typed = 'lock', ...messages } = entry;
   const kind = SOURCE_KINDS.find((one) => one === typed);
   if (!kind) throw new UsageError(`${place}.kind: there is no kind "${typed}"`, { hint: `One of: ${SOURCE_KINDS.join(', ')}.` });
@@ -37,6 +35,6 @@ const sourceOf = (name: string, entry: unknown): LogSource => {
 
 /** @throws UsageError */
 export const logSourcesIn = (value: unknown): LogSource[] => {
-  if (!isMap(value)) throw new UsageError('sources: not a map of names', { hint: EXAMPLE });
+  if (!isRecord(value)) throw new UsageError('sources: not a map of names', { hint: EXAMPLE });
   return Object.entries(value).map(([name, entry]) => sourceOf(name, entry));
 };

@@ -6,6 +6,7 @@ import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import type { LogSource } from '../../judge/logs/sources/log-source.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
+import { isRecord } from '../../model/is-record.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { parseThreshold } from '../../model/threshold.ts';
@@ -39,9 +40,6 @@ interface Entry {
   readonly value: unknown;
   readonly place: string;
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const entriesOfFile = (): Entry[] => {
   const lines = new LineCounter();

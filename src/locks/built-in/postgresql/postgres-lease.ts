@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { withMistake } from '../with-mistake.ts';
-import { changed, POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, type QueryReply, unanswered } from './postgres-node.ts';
+import { changed, POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, unanswered } from './postgres-node.ts';
 
 /** Without a ttl the lease never ends. */
 const UNTIL = "coalesce(clock_timestamp() + $3 * interval '1 ms', 'infinity')";
@@ -19,28 +19,22 @@ where name = $1 and owner = $2 and until > clock_timestamp() returning 1`;
 const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lock> => {
   const { clock } = context;
   const node = await PostgresNode.connect(context);
-  /** After a timeout, later queries on the same connection would wait for the first one. */
-  const ask = async (text: string, ...values: readonly unknown[]): Promise<QueryReply> => {
-    const reply = await node.ask(text, ...values);
-    if (reply.answer?.said === 'timeout') node.endSession();
-    return reply;
-  };
   return {
     async acquire(key) {
       const token = randomBytes(16).toString('hex');
       const start = clock.now();
-      const reply = await ask(ACQUIRE, key, token, ttl);
+      const reply = await node.askOrEndSession(ACQUIRE, key, token, ttl);
       if (reply.rows === undefined) {
         // It may have been granted. Without this, all contenders would have to wait for the ttl.
-        if (reply.answer.said !== 'unsent') await ask(RELEASE, key, token);
+        if (reply.answer.said !== 'unsent') await node.askOrEndSession(RELEASE, key, token);
         return unanswered(reply);
       }
       const [row] = reply.rows;
       if (!row) return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
       return { outcome: 'granted', token, start, fencing: String(row['token']), answers: [node.said('granted')] };
     },
-    release: async (key, token) => changed(node, await ask(RELEASE, key, token)),
-    extend: async (key, token) => changed(node, await ask(RENEW, key, token, ttl)),
+    release: async (key, token) => changed(node, await node.askOrEndSession(RELEASE, key, token)),
+    extend: async (key, token) => changed(node, await node.askOrEndSession(RENEW, key, token, ttl)),
     [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),
   };
 };

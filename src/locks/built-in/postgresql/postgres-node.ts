@@ -104,6 +104,13 @@ export class PostgresNode implements AsyncDisposable {
     }
   }
 
+  /** Ends the session after a timeout, since later queries on its connection would wait for this one. */
+  async askOrEndSession(text: string, ...values: readonly unknown[]): Promise<QueryReply> {
+    const reply = await this.ask(text, ...values);
+    if (reply.answer?.said === 'timeout') this.endSession();
+    return reply;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#servers.map(({ client }) => client[Symbol.asyncDispose]()));
   }

@@ -2,7 +2,7 @@
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { makeRow, quoted } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';
-import { POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, type QueryReply, unanswered } from './postgres-node.ts';
+import { POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, unanswered } from './postgres-node.ts';
 
 const READ = (key: string): string => `${makeRow(key)}; select value, version from redlock_chaos.resource where name = ${quoted(key)}`;
 /** `replaced` gets the value before this update, even if another transaction has just changed it. */
@@ -15,15 +15,9 @@ const connectWith =
     const node = await PostgresNode.connect(context);
     /** The value that was read with the version. */
     let value = '';
-    const ask = async (text: string, ...values: readonly unknown[]): Promise<QueryReply> => {
-      const reply = await node.ask(text, ...values);
-      // After a timeout, later queries on the same connection would wait for the first one.
-      if (reply.answer?.said === 'timeout') node.endSession();
-      return reply;
-    };
     return {
       async acquire(key) {
-        const reply = await ask(READ(key));
+        const reply = await node.askOrEndSession(READ(key));
         if (reply.rows === undefined) return unanswered(reply);
         const [row] = reply.rows;
         value = String(row?.['value']);
@@ -35,8 +29,8 @@ const connectWith =
         read: async () => ({ outcome: 'done', value }),
         async write(key, version, next) {
           const reply = await (compares
-            ? ask(`${CHANGE} and version = $3 ${RETURNING}`, key, next, version)
-            : ask(`${CHANGE} ${RETURNING}`, key, next));
+            ? node.askOrEndSession(`${CHANGE} and version = $3 ${RETURNING}`, key, next, version)
+            : node.askOrEndSession(`${CHANGE} ${RETURNING}`, key, next));
           if (reply.rows === undefined) return unanswered(reply);
           const [row] = reply.rows;
           if (row) return { outcome: 'done', value: String(row['value']) };

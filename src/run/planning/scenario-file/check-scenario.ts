@@ -2,13 +2,14 @@
 import { z } from 'zod';
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { isRecord } from '../../../model/is-record.ts';
 import type { Scenario, Trigger } from '../../../model/scenario.ts';
 import { parseThreshold } from '../../../model/threshold.ts';
 import type { Millis } from '../../../model/time.ts';
 import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import { FAULTS } from '../../faults/catalogue.ts';
 import { findMistakes, type Mistake } from './mistakes.ts';
-import { below, entriesOf, isRecord, storiesIn } from './raw-scenario.ts';
+import { below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, strayNames, vainPromotions } from './references.ts';
 import { type ParsedScenario, type ParsedStory, placeOf, scenarioSchema } from './schema.ts';
 

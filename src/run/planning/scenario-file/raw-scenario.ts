@@ -1,11 +1,11 @@
 /** Walks through a scenario as it was written, which may have any form. */
+
+import { isRecord } from '../../../model/is-record.ts';
 import { TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import type { Mistake } from './mistakes.ts';
 
 type Path = Mistake['path'];
 
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 export const at = (value: unknown, key: string): unknown => (isRecord(value) ? value[key] : undefined);
 export const entriesOf = (value: unknown): readonly (readonly [key: string | number, value: unknown])[] =>
   Array.isArray(value) ? value.map((one, index) => [index, one] as const) : isRecord(value) ? Object.entries(value) : [];

@@ -2,11 +2,13 @@
  * Finds names in a story that refer to nothing: contenders and steps that do not exist, and keys of lines that have none. The story may have other
  * mistakes, so its shape is not assumed.
  */
+
+import { isRecord } from '../../../model/is-record.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import type { Mistake } from './mistakes.ts';
-import { entriesOf, isRecord, textsIn } from './raw-scenario.ts';
+import { entriesOf, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
 const NAMING_CONTENDERS: readonly PropertyKey[] = ['nodes', 'from', 'contender', 'by', 'until', 'let', 'keep', 'waiting'];

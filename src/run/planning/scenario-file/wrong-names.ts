@@ -1,5 +1,6 @@
 /** Finds names of locks and servers that do not exist, and of faults that do not fit these servers. The scenario may have other mistakes, so its shape is not assumed. */
 
+import { isRecord } from '../../../model/is-record.ts';
 import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../../model/topology.ts';
 import type { ComposeFile } from '../../../servers/runtime/compose/file.ts';
 import { servicesFor } from '../../../servers/runtime/compose/plan-cluster.ts';
@@ -7,7 +8,7 @@ import { isAvailable, namesIn, nodeWordsFor } from '../../faults/target.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
 import { type Mistake, quote } from './mistakes.ts';
-import { at, below, entriesOf, isRecord, storiesIn, textsIn } from './raw-scenario.ts';
+import { at, below, entriesOf, storiesIn, textsIn } from './raw-scenario.ts';
 import { misplacedSentinels, unsupportedFaults } from './unfit-faults.ts';
 
 /** What the names in a scenario refer to. Names of a kind that is left out are not checked. */
