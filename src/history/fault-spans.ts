@@ -1,6 +1,7 @@
 /** Joins the lines about a fault's phases (inject, proved, heal, healed) into one span of time. */
 
 import type { EventOf } from '../model/event.ts';
+import { processOf } from '../model/life.ts';
 import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 import { longestWithin } from './time-span.ts';
@@ -44,7 +45,7 @@ export const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
 
 /** The contender's links, and the links that all contenders share. */
 export const linksOf = (contender: string, nodes: readonly string[]): string[] =>
-  nodes.flatMap((node) => [`${contender}>${node}`, `contenders>${node}`]);
+  nodes.flatMap((node) => [`${processOf(contender)}>${node}`, `contenders>${node}`]);
 
 /** The longest time between `from` and `to` in which one of these faults may have acted. */
 export const longestOf = (faults: readonly FaultSpan[], from: Nanos, to: Nanos): Nanos =>
@@ -54,7 +55,9 @@ export const longestOf = (faults: readonly FaultSpan[], from: Nanos, to: Nanos):
     to,
   );
 
-const isAimedAt = (fault: FaultSpan, targets: readonly string[]): boolean => fault.targets.some((target) => targets.includes(target));
+/** A fault of a process hits all its askers. */
+const isAimedAt = (fault: FaultSpan, targets: readonly string[]): boolean =>
+  targets.some((target) => fault.targets.includes(processOf(target)));
 
 export class FaultSpans {
   /** In the order in which they began. */

@@ -161,8 +161,8 @@ export class HistoryBuilder {
   }
 
   /** An extension with this outcome. */
-  extend(writer: string, outcome: 'ok' | 'fail' | 'info' = 'ok'): this {
-    const op = this.invoke(writer, 'extend', { token: writer });
+  extend(writer: string, outcome: 'ok' | 'fail' | 'info' = 'ok', more: { readonly reported?: true } = {}): this {
+    const op = this.invoke(writer, 'extend', { token: writer, ...more });
     if (outcome === 'ok') return this.line(writer, { type: 'ok', op, f: 'extend', key: KEY });
     return this.line(writer, { type: outcome, op, f: 'extend', key: KEY, reason: 'test' });
   }

@@ -255,7 +255,7 @@ export class Holds {
     if (!grant) return;
     if (event.f === 'release') grant.releaseInvokedAt ??= event.at;
     // An extension may have been applied unless it was refused, even if its sender dies before the answer.
-    if (event.f === 'extend')
+    if (event.f === 'extend' && !event.reported)
       grant.extensions.push({ op: event.op, sentAt: event.at, end: this.#leaseEndFrom(event.at), confirmed: false, answers: [] });
   }
 

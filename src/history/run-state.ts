@@ -2,6 +2,7 @@
 
 import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
+import { processOf } from '../model/life.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type HoldChange, Holds } from './holds.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
@@ -64,6 +65,6 @@ export class RunState {
   }
 
   #isFinalKill({ writer, contender }: EventOf<'kill'>): boolean {
-    return writer === 'conductor' && !this.faults.lasting.some(({ targets }) => targets.includes(contender));
+    return writer === 'conductor' && !this.faults.lasting.some(({ targets }) => targets.includes(processOf(contender)));
   }
 }

@@ -24,6 +24,10 @@ export interface ReportedTraits {
   readonly unreadable?: string;
   /** It extends its lease on demand. */
   readonly extends: boolean;
+  /** How many askers share its client or its lock object, if there are several. */
+  readonly askers?: number;
+  /** It cancels an acquire or a release on request. */
+  readonly cancels?: true;
 }
 
 /** The traits that a preflight has found. Run files store them (run/conductor/recipe.ts). */

@@ -117,6 +117,8 @@ export interface Invoke {
   readonly shared?: true;
   /** extend: the lock did it by itself, and it was seen on the servers. */
   readonly seen?: true;
+  /** extend: the program has reported a renewal. That began at some time after its previous report, and proves no lease. */
+  readonly reported?: true;
   /** write: the value offered to the ledger. */
   readonly value?: string;
   /** write: the ledger value that this writer had read before. */
@@ -200,6 +202,15 @@ export interface Exit {
 export interface Inside {
   readonly type: 'inside';
   readonly op: number;
+  readonly key: string;
+}
+
+export type Cancellable = Extract<OperationKind, 'acquire' | 'release'>;
+
+/** Written before an asker is asked to cancel its operation. A release that it does not repeat afterwards ends with `info`. */
+export interface Cancel {
+  readonly type: 'cancel';
+  readonly f: Cancellable;
   readonly key: string;
 }
 
@@ -340,6 +351,7 @@ export type Body =
   | Enter
   | Exit
   | Inside
+  | Cancel
   | GateLine
   | Gap
   | ContenderLifecycle<'started'>

@@ -36,6 +36,8 @@ export interface FaultEffects {
   readonly stallsHolder?: true;
   /** The contender dies. Its hold ends, and its key may stay. */
   readonly killsContender?: true;
+  /** An asker is asked to cancel an acquire or a release. Only a custom lock can support that. */
+  readonly cancels?: true;
 }
 
 const EFFECTS = {
@@ -60,6 +62,7 @@ const EFFECTS = {
   'kill-contender': { hitsContender: true, killsContender: true, stallsHolder: true },
   'block-loop': { hitsContender: true, needsOwnProcess: true, stallsHolder: true },
   'step-contender-clock': { hitsContender: true, needsOwnProcess: true },
+  cancel: { cancels: true },
 } as const satisfies Readonly<Record<string, FaultEffects>>;
 
 export type FaultKind = keyof typeof EFFECTS;

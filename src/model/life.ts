@@ -35,7 +35,7 @@ export const holderIncarnation = ({ contender, incarnation }: { readonly contend
 export const endedIncarnation = ({ contender, of }: { readonly contender: string; readonly of: number }): string =>
   incarnationName(contender, of);
 
-/** `c1/job-7` is a job of the process c1. */
+/** `c1/2` is the second asker of the process c1, and `c1/job-7` is one of its jobs. */
 export const processOf = (writer: string): string => {
   const end = writer.indexOf('/');
   return end === -1 ? writer : writer.slice(0, end);

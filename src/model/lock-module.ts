@@ -33,12 +33,15 @@ export interface GrantDetails {
 type Refusal = undefined | null | false;
 
 export interface OwnLock<Grant = unknown> {
-  /** One attempt. What it returns is the grant; nothing or an error means that the lock was not given. */
-  acquire(key: string): Promise<Grant | Refusal> | Grant | Refusal;
-  release(grant: Grant): Promise<unknown> | unknown;
+  /** One attempt. What it returns is the grant; nothing or an error means that the lock was not given. `signal` cancels it. */
+  acquire(key: string, signal: AbortSignal): Promise<Grant | Refusal> | Grant | Refusal;
+  /** `signal` cancels it. If it then throws, it is called again. */
+  release(grant: Grant, signal: AbortSignal): Promise<unknown> | unknown;
   /** Makes the lease last the whole ttl from now on. An error, `false` or `0` means that the lock is lost. */
   extend?(grant: Grant): Promise<unknown> | unknown;
   tell?(grant: Grant): GrantDetails;
+  /** How many callers may use this object at once. Default: any number. */
+  readonly askers?: number;
   /** Closes its connections. */
   close?(): Promise<unknown> | unknown;
 }

@@ -1,6 +1,6 @@
 /** The interface of all locks: connect, acquire, release. */
 import type { CustomLock, ReportedTraits } from './custom-lock.ts';
-import type { NodeAnswer, StorageMode } from './event.ts';
+import type { Cancellable, NodeAnswer, StorageMode } from './event.ts';
 import type { Clock, Millis, Nanos } from './time.ts';
 import type { LockServers, TopologyKind } from './topology.ts';
 
@@ -46,6 +46,8 @@ export interface HolderStatus {
   readonly leaveSignal: AbortSignal;
   /** Whether it has left by itself, by everything that it has reported so far. */
   hasLeft(): Promise<boolean>;
+  /** Sets the listener for each renewal that the holder reports. */
+  onRenewal?(listener: () => void): void;
 }
 
 /** The lock was refused. Nothing of the attempt should be left on the servers. */
@@ -107,6 +109,13 @@ export interface Lock extends AsyncDisposable {
   extend?(key: string, token: string): Promise<ReleaseOrExtension>;
   /** The lease as the servers show it; undefined if they do not tell. For a lock that may extend its lease by itself. */
   currentLease?(token: string): Promise<LeaseBounds | undefined>;
+  /**
+   * Cancels the pending operation, if it is of this kind. During a hold, `release` cancels the coming release from its start.
+   * `onCancel` is called just before the lock hears of it. @returns whether there was something to cancel
+   */
+  cancel?(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean;
+  /** The same lock for the further askers of this process, from the second on. It is closed with this one. */
+  readonly siblings?: readonly Lock[];
   /** Absent for most locks: their resource is the ledger. */
   readonly resource?: OwnResource;
   /** Only for a custom lock. */

@@ -25,6 +25,8 @@ export interface Role {
   readonly extend?: Extension;
   /** It connects its lock only when a step lets it in: what it finds is the servers as they are then. */
   readonly connects?: 'late';
+  /** How many of its threads or tasks ask for the lock. Default: 1. The second of c1 is called `c1/2`, and may have a role of its own. */
+  readonly askers?: number;
 }
 
 /** What the contenders do. They are called c1, c2, … */
@@ -51,6 +53,17 @@ export interface Workload {
 export const CONTENDER_NAME = /^c[1-9]\d*$/;
 export const isContenderName = (name: string): boolean => CONTENDER_NAME.test(name);
 export const contenderNames = (count: number): string[] => Array.from({ length: count }, (_, index) => `c${index + 1}`);
+
+/** An asker is a thread or task that takes the lock in a loop. The first has its contender's name, and the others are `c1/2`, `c1/3`, … */
+export const ASKER_NAME = /^c[1-9]\d*(?:\/[2-9])?$/;
+export const MOST_ASKERS = 9;
+
+export const askersOf = ({ roles }: Pick<Workload, 'roles'>, contender: string): string[] =>
+  Array.from({ length: roles?.[contender]?.askers ?? 1 }, (_, index) => (index === 0 ? contender : `${contender}/${index + 1}`));
+
+/** The askers of all contenders. */
+export const askerNames = (workload: Pick<Workload, 'contenders' | 'roles'>): string[] =>
+  contenderNames(workload.contenders).flatMap((contender) => askersOf(workload, contender));
 
 /** One node or several: names, or words such as `primary`, `replicas`, `majority`, `votes of c1`. See `docs/scenario-file.md`. */
 export type NodeSelector = string | readonly string[];

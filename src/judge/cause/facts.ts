@@ -135,7 +135,7 @@ export class Facts {
   /** Whether a fault hit this contender or one of its links before this time. */
   wasHit(contender: string, before: Nanos): boolean {
     const concernsIt = (target: string): boolean =>
-      target === contender || target.startsWith(`${contender}>`) || target.startsWith('contenders>');
+      target === processOf(contender) || target.startsWith(`${processOf(contender)}>`) || target.startsWith('contenders>');
     return this.faults.some(({ targets, injectAt }) => injectAt <= before && targets.some(concernsIt));
   }
 

@@ -38,6 +38,13 @@ export class Hold {
     return { [Symbol.dispose]: () => signal?.removeEventListener('abort', end) };
   }
 
+  /** Calls `listener` for each renewal that the holder reports before its `exit`. */
+  onRenewal(listener: () => void): void {
+    this.#holder?.onRenewal?.(() => {
+      if (this.#isOpen) listener();
+    });
+  }
+
   /** A holder that has left, or knows that it has lost the lock, must not write. */
   async mayWrite(): Promise<boolean> {
     return !(await this.#hasLeft()) && !this.#holder?.leaveSignal.aborted;

@@ -140,6 +140,7 @@ export class Loop {
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
     const { clock, recorder, key, ttl } = this.#options;
     const hold = new Hold(recorder, grant.op, key, grant.holder);
+    hold.onRenewal(() => this.#renewalReported(grant.token));
     const readStarted = clock.now();
     const read = await this.#read(grant);
     const readEnded = clock.now();
@@ -239,6 +240,12 @@ export class Loop {
     return outcome.outcome === 'done';
   }
 
+  #renewalReported(token: string): void {
+    const { recorder, key } = this.#options;
+    const op = this.#invoke('extend', { token, reported: true });
+    recorder.record({ type: 'ok', op, f: 'extend', key, answers: [] });
+  }
+
   /** Undefined for a lock that reports its renewals, and for one whose lease was not seen on the servers. */
   #observedLease({ token, latestEnd }: GrantedLock): ObservedLease | undefined {
     const { lock, recorder, key, clock } = this.#options;
@@ -259,7 +266,7 @@ export class Loop {
     else this.#record(op, 'release', outcome);
   }
 
-  #invoke(f: OperationKind, more: Pick<EventOf<'invoke'>, 'token' | 'seen' | 'value' | 'basis'> = {}): number {
+  #invoke(f: OperationKind, more: Pick<EventOf<'invoke'>, 'token' | 'seen' | 'reported' | 'value' | 'basis'> = {}): number {
     this.#op += 1;
     this.#options.recorder.record({ type: 'invoke', op: this.#op, f, key: this.#options.key, ...more });
     return this.#op;

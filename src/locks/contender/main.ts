@@ -3,24 +3,25 @@
  * stays for another one.
  */
 
-import { HistoryWriter } from '../../history/writer.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { isSelfDriven } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { randomFrom } from '../../model/random.ts';
+import { askersOf } from '../../model/scenario.ts';
 import { clockFrom, type Millis, nanos } from '../../model/time.ts';
 import { Ledger } from '../../servers/ledger.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import { EndedError } from '../custom/driver.ts';
+import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
-import { Gates } from './gates.ts';
 import { Loop } from './loop.ts';
 import { ProgramStops } from './program-stops.ts';
 import type { Assignment, FromContender, ToContender } from './protocol.ts';
-import { Recorder } from './recorder.ts';
+import type { Recorder } from './recorder.ts';
 import { isClean, writeOutputTo } from './reuse.ts';
+import { Run } from './run.ts';
 
 /** Resolves when the message is written. If this process ended earlier, a message in a full channel would be lost. */
 const tell = (message: FromContender): Promise<void> =>
@@ -48,52 +49,31 @@ const STARTS_EACH_LEASE = 20;
 /** The longest time that a timer supports. */
 const LONGEST: Millis = 2 ** 31 - 1;
 
-/** One run of this process, as the conductor's messages reach it. */
-class Run {
-  readonly stop = new AbortController();
-  start = (): void => {};
-  readonly started = new Promise<void>((resolve) => {
-    this.start = resolve;
-  });
-  recover = (): void => {};
-  readonly recovery = new Promise<void>((resolve) => {
-    this.recover = resolve;
-  });
-  watchPauses = (): void => {};
-  lock: Lock | undefined;
-  gates: Gates | undefined;
-  writer: HistoryWriter | undefined;
-  recorder: Recorder | undefined;
-}
-
 let run = new Run();
 
 const runContender = async (assignment: Assignment): Promise<void> => {
   const { name, incarnation, resource, key, workload, servers } = assignment;
   const clock = clockFrom(assignment.origin);
-  const writer = new HistoryWriter({ file: assignment.history, writer: name, incarnation, clock });
-  using lines = new Recorder(writer, clock, reportLines);
-  run.writer = writer;
-  run.recorder = lines;
-  const gates = new Gates((line) => lines.record(line));
-  run.gates = gates;
-  if (assignment.waits) gates.close('acquire');
+  const first = new Asker(name, assignment, clock, reportLines);
+  const siblings = askersOf(workload, name).slice(1);
+  run.askers = [first, ...siblings.map((sibling) => new Asker(sibling, assignment, clock, reportLines))];
+  const { gates } = first;
   const ready = (): void => {
-    lines.record({ type: 'started', pid: process.pid });
+    run.record({ type: 'started', pid: process.pid });
     void tell({ type: 'ready' });
   };
   using stops =
     assignment.customLock?.source.kind === 'program' && hasProcessorTime()
-      ? new ProgramStops({ clock, record: (gap) => lines.record({ type: 'gap', ...gap, program: true }) })
+      ? new ProgramStops({ clock, record: (gap) => run.record({ type: 'gap', ...gap, program: true }) })
       : undefined;
   // Watching takes CPU time, and pauses before the workload do not matter.
   run.watchPauses = () => {
-    lines.watchGaps();
+    for (const { recorder } of run.askers) recorder.watchGaps();
     stops?.start();
   };
   const done = (): Promise<void> => {
     stops?.[Symbol.dispose]();
-    const count = lines.end({ type: 'stopped', pid: process.pid });
+    const count = run.end({ type: 'stopped', pid: process.pid });
     return tell({ type: 'done', count });
   };
   if (assignment.customLock && isSelfDriven(assignment.customLock.traits)) {
@@ -121,28 +101,31 @@ const runContender = async (assignment: Assignment): Promise<void> => {
   };
   if (assignment.customLock && incarnation > QUICK_STARTS) await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
   // At the start of a run all servers are reachable. Later, faults may prevent a connection.
-  await using lock = behaviour.late || incarnation > 1 ? await connectWithRetries(connect, lines) : await connect();
-  run.lock = lock;
+  await using lock = behaviour.late || incarnation > 1 ? await connectWithRetries(connect, first.recorder) : await connect();
   if (lock) {
+    for (const [index, asker] of run.askers.entries()) asker.lock = index === 0 ? lock : lock.siblings?.[index - 1];
     if (!behaviour.late) ready();
     await run.started;
-    const random = randomFrom(assignment.seed, name, incarnation);
-    await new Loop({
-      who: `${name}#${incarnation}`,
-      key,
-      resource,
-      ttl: workload.ttl,
-      clock,
-      lock,
-      ledger,
-      behaviour,
-      fenced: workload.fenced ?? false,
-      random,
-      gates,
-      recovery: run.recovery,
-      recorder: lines,
-      stop: run.stop.signal,
-    }).run();
+    const runLoop = ({ name, lock, gates, recorder }: Asker): Promise<void> => {
+      if (!lock) throw new Error(`this lock has no asker ${name}`);
+      return new Loop({
+        who: `${name}#${incarnation}`,
+        key,
+        resource,
+        ttl: workload.ttl,
+        clock,
+        lock,
+        ledger,
+        behaviour: behaviourOf(workload, name),
+        fenced: workload.fenced ?? false,
+        random: randomFrom(assignment.seed, name, incarnation),
+        gates,
+        recovery: run.recovery,
+        recorder,
+        stop: run.stop.signal,
+      }).run();
+    };
+    await Promise.all(run.askers.map(runLoop));
   }
   await done();
 };
@@ -185,7 +168,8 @@ const killGroup = (): void => void process.kill(-process.pid, 'SIGKILL');
 
 /** Reports that the custom lock's program has ended. The conductor starts a new incarnation, as a supervisor would. */
 const reportEnd = ({ message, wasAcquiring }: EndedError): Promise<void> => {
-  const count = run.recorder?.end({ type: 'error', message }) ?? 0;
+  const count = run.end({ type: 'error', message });
+  run.finish(); // the loops of its other askers
   return tell({ type: 'ended', message, wasAcquiring, count });
 };
 
@@ -193,7 +177,7 @@ const fail = (error: unknown): void => {
   const message = messageOf(error);
   let count = 0;
   try {
-    count = run.recorder?.end({ type: 'error', message }) ?? 0;
+    count = run.end({ type: 'error', message });
   } finally {
     process.exitCode = 1;
     void tell({ type: 'failed', message, count }).then(() => process.exit());
@@ -211,7 +195,7 @@ const wall = (): Millis => clockFrom('0').wall();
 
 /** An uncaught error of a custom lock's library would end the user's process too. Only a custom lock has `traits`. */
 const thrown = (error: unknown): void => {
-  if (run.lock?.traits) void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false)).then(killGroup);
+  if (run.traits) void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false)).then(killGroup);
   else fail(error);
 };
 
@@ -223,7 +207,7 @@ const serve = async (assignment: Assignment): Promise<void> => {
     hasDied = true;
     return reportEnd(error);
   });
-  run.writer?.[Symbol.dispose]();
+  for (const asker of run.askers) asker[Symbol.dispose]();
   if (assignment.mayStay && (await isClean(assignment))) return tell({ type: 'idle' });
   process.exitCode = 0;
   if (hasDied || assignment.customLock?.source.kind === 'program') killGroup();
@@ -251,26 +235,26 @@ process.on('message', (message: ToContender) => {
       run.watchPauses();
       return run.start();
     case 'gate':
-      if (message.closed) run.gates?.close(message.gate, message.atMost);
-      else run.gates?.open(message.gate);
+      if (message.closed) run.asker(message.asker)?.gates.close(message.gate, message.atMost);
+      else run.asker(message.asker)?.gates.open(message.gate);
       return void tell({ type: 'gate-set', id: message.id });
+    case 'cancel':
+      return void tell({ type: 'cancelled', id: message.id, found: run.asker(message.asker)?.cancel(message.operation) ?? false });
     case 'recover':
-      run.gates?.openAll();
-      return run.recover();
+      return run.beginRecovery();
     case 'block':
       return keepBusy(message.for);
     case 'wall':
       return void tell({ type: 'wall', id: message.id, wall: wall() });
     case 'traits':
-      return void tell({ type: 'traits', id: message.id, traits: run.lock?.traits ?? { word: '', asks: false, extends: false } });
+      return void tell({ type: 'traits', id: message.id, traits: run.traits ?? { word: '', asks: false, extends: false } });
     case 'look':
-      return void (run.recorder?.recordIfInside?.() ?? Promise.resolve()).then(() => tell({ type: 'looked', id: message.id }));
+      return void Promise.all(run.askers.map(({ recorder }) => recorder.recordIfInside?.())).then(() =>
+        tell({ type: 'looked', id: message.id }),
+      );
     case 'describe':
       return void describe(message.file);
     case 'stop':
-      run.gates?.openAll();
-      run.recover();
-      run.start();
-      return run.stop.abort();
+      return run.finish();
   }
 });

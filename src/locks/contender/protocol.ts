@@ -1,6 +1,6 @@
 /** The messages between conductor and contender over the IPC channel. Events go directly into the history file. */
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
-import type { GateName } from '../../model/event.ts';
+import type { Cancellable, GateName } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
@@ -19,8 +19,8 @@ export interface Assignment {
   /** The lock's key for it. */
   readonly key: string;
   readonly workload: Workload;
-  /** Whether its acquire gate is closed at the start. */
-  readonly waits: boolean;
+  /** The askers whose acquire gates are closed at the start. */
+  readonly waiting: readonly string[];
   readonly servers: LockServers;
   readonly ledger: Address;
   /** For a custom lock. */
@@ -38,7 +38,16 @@ export type ToContender =
   /** The workload starts. */
   | { readonly type: 'go' }
   /** Closes or opens a gate; answered by `gate-set` with the same id. A closed `exit` gate opens by itself after `atMost`. */
-  | { readonly type: 'gate'; readonly id: number; readonly gate: GateName; readonly closed: boolean; readonly atMost?: Millis }
+  | {
+      readonly type: 'gate';
+      readonly id: number;
+      readonly asker: string;
+      readonly gate: GateName;
+      readonly closed: boolean;
+      readonly atMost?: Millis;
+    }
+  /** Cancels an asker's operation; answered by `cancelled` with the same id. */
+  | { readonly type: 'cancel'; readonly id: number; readonly asker: string; readonly operation?: Cancellable }
   /** The recovery begins: opens all gates, and removes the limit on attempts. */
   | { readonly type: 'recover' }
   /** Blocks the event loop for so long. */
@@ -63,6 +72,8 @@ export type FromContender =
   | { readonly type: 'gate-set'; readonly id: number }
   | { readonly type: 'wall'; readonly id: number; readonly wall: Millis }
   | { readonly type: 'traits'; readonly id: number; readonly traits: ReportedTraits }
+  /** `found`: there was something to cancel. */
+  | { readonly type: 'cancelled'; readonly id: number; readonly found: boolean }
   | { readonly type: 'looked'; readonly id: number }
   | { readonly type: 'described'; readonly on?: readonly string[] }
   /** The last event is written. `count`: the number of all events. */

@@ -6,6 +6,7 @@ import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { type Open, openTogether } from '../../model/open-together.ts';
+import { askersOf, type Workload } from '../../model/scenario.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { nanos } from '../../model/time.ts';
 import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../../model/topology.ts';
@@ -15,7 +16,7 @@ import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { AnsweringServer } from './answering-server.ts';
 import { type CustomLockOptions, ObservedCustomLock } from './custom-lock.ts';
-import { EndedError, type LockDriver } from './driver.ts';
+import { type AskerDriver, EndedError, type LockDriver } from './driver.ts';
 import { commandWithHosts, type Hosts, openHostNames, resolveInThisProcess } from './host-names.ts';
 import { KeyLookup } from './key-lookup.ts';
 import { ModuleDriver } from './module-driver.ts';
@@ -41,7 +42,7 @@ interface ContenderContext {
   readonly name: string;
   readonly incarnation: number;
   readonly history: string;
-  readonly workload: { readonly ttl: Millis; readonly contenders: number };
+  readonly workload: Pick<Workload, 'ttl' | 'contenders' | 'roles'>;
   readonly servers: LockServers;
 }
 
@@ -52,14 +53,32 @@ export interface Work extends AsyncDisposable {
 }
 
 export const connectCustomLock = (contender: ContenderContext, assignment: CustomLockAssignment, clock: Clock): Promise<Lock> =>
-  openTogether(async (open, close) => new ObservedCustomLock({ ...(await connect(contender, assignment, clock, open)), clock, close }));
+  openTogether(async (open, close) => {
+    const { driver, ...shared } = await connect(contender, assignment, clock, open);
+    const optionsOf = (self: string, number: number): CustomLockOptions => ({
+      ...shared,
+      driver: driver.asker(number),
+      traits: () => driver.traits,
+      otherHolders: open(new OtherHolders(contender.history, { self, sameValue: assignment.traits?.sameValue ?? false })),
+      clock,
+      close,
+    });
+    const [, ...others] = askersOf(contender.workload, contender.name);
+    const siblings = others.map((name, index) => new ObservedCustomLock(optionsOf(name, index + 2)));
+    return new ObservedCustomLock({ ...optionsOf(contender.name, 1), siblings });
+  });
+
+/** What all askers of a process share. */
+type Connection = Pick<CustomLockOptions, 'lookup' | 'refusals' | 'key' | 'ttl' | 'hasLease' | 'attemptLength'> & {
+  readonly driver: LockDriver;
+};
 
 const connect = async (
   contender: ContenderContext,
   { source, on, lockName, traits, environment, workLog, quorum, servers }: CustomLockAssignment,
   clock: Clock,
   open: Open,
-): Promise<Omit<CustomLockOptions, 'clock' | 'close'>> => {
+): Promise<Connection> => {
   const clients = clientsFor(on);
   const addresses = await clients.addresses(contender.servers, open);
   // On an unknown protocol, only the programs report who holds the lock.
@@ -90,8 +109,7 @@ const connect = async (
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
   const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
-  const driver = open(await (traits && isFirst ? startWarm(start, contender.name, mayBeStarting) : start()));
-  const otherHolders = open(new OtherHolders(contender.history, { self: contender.name, sameValue: traits?.sameValue ?? false }));
+  const driver = open(await (traits && isFirst ? startWarm(start, askersOf(contender.workload, contender.name), mayBeStarting) : start()));
   const key = isSeen ? traits?.key : undefined;
   const answering = isSeen || !traits ? [] : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
@@ -102,7 +120,6 @@ const connect = async (
     key,
     ttl,
     hasLease: !clients.sessions && (!traits || hasLease(traits)),
-    otherHolders,
     attemptLength: isSeen ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders) : UNSEEN_ATTEMPT,
   };
 };
@@ -125,20 +142,25 @@ export const startWork = (
     const addresses = await clientsFor(on).addresses(contender.servers, open);
     const { ttl } = contender.workload;
     const program = open(await startDriver(source, contender, { addresses, environment, lockName, word: NO_WORD, workLog, ttl }));
-    return { ended: program.acquire(), [Symbol.asyncDispose]: close };
+    return { ended: program.asker(1).acquire(), [Symbol.asyncDispose]: close };
   });
 
 /**
- * Starts a driver and has it acquire the lock once, so that its connections are open and its libraries are loaded when the run begins. A program
+ * Starts a driver and has each asker acquire the lock once, so that its connections are open and its libraries are loaded when the run begins. A program
  * may end when it is refused: then it is started again.
  * @param mayBeStarting whether the servers may not be ready yet. Refusals and errors are then followed by another attempt.
  */
-const startWarm = async (start: () => Promise<LockDriver>, name: string, mayBeStarting: () => boolean): Promise<LockDriver> => {
+const startWarm = async (
+  start: () => Promise<LockDriver>,
+  askers: readonly string[],
+  mayBeStarting: () => boolean,
+): Promise<LockDriver> => {
   for (;;) {
     let driver: LockDriver | undefined;
     try {
       driver = await start();
-      while (!(await acquireOnce(driver, name)) && mayBeStarting()) await pause(WARM_UP_RETRY);
+      for (const [index, name] of askers.entries())
+        while (!(await acquireOnce(driver.asker(index + 1), name)) && mayBeStarting()) await pause(WARM_UP_RETRY);
       return driver;
     } catch (error) {
       await driver?.[Symbol.asyncDispose]();
@@ -149,7 +171,7 @@ const startWarm = async (start: () => Promise<LockDriver>, name: string, mayBeSt
 };
 
 /** @returns whether the lock was granted; then it has been released */
-const acquireOnce = async (driver: LockDriver, name: string): Promise<boolean> => {
+const acquireOnce = async (driver: AskerDriver, name: string): Promise<boolean> => {
   await driver.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
   const outcome = await within(WARM_UP_LIMIT, `${name} acquiring its lock for the first time`, driver.acquire());
   if ('refused' in outcome) return false;

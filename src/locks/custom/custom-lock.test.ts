@@ -9,12 +9,11 @@ it('asks servers that do not show the lock only when an attempt is over', async 
   const grants: ((grant: DriverGrant) => void)[] = [];
   let asked = 0;
   const lock = new ObservedCustomLock({
+    traits: () => ({ word: 'orders', asks: true }),
     driver: {
-      traits: { word: 'orders', asks: true },
       wantsLock: async () => {},
       acquire: () => new Promise((resolve) => grants.push(resolve)),
       release: async () => {},
-      [Symbol.asyncDispose]: async () => {},
     },
     lookup: new KeyLookup([], { quorum: 1, leaseStep: 1, sessions: false, clock, limit: 100 }),
     refusals: async () => {

@@ -2,10 +2,11 @@
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
-import type { NodeAnswer } from '../../model/event.ts';
+import type { Cancellable, NodeAnswer } from '../../model/event.ts';
 import type { Granted, LeaseBounds, Lock, Refused, ReleaseOrExtension, Unanswered } from '../../model/lock.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
-import { type DriverGrant, type DriverRefusal, EndedError, type LockDriver } from './driver.ts';
+import { Cancellation } from './cancellation.ts';
+import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError, type LockDriver } from './driver.ts';
 import type { HeldKey, KeyLookup, LookupResult } from './key-lookup.ts';
 import type { OtherHolders } from './other-holders.ts';
 
@@ -20,7 +21,10 @@ const MORE_LOOKUPS = 4;
 const OVER = new Error('the wait is over');
 
 export interface CustomLockOptions {
-  readonly driver: LockDriver;
+  readonly driver: AskerDriver;
+  /** What the driver has reported so far. */
+  readonly traits: () => LockDriver['traits'];
+  readonly siblings?: readonly Lock[];
   /** Reads the key directly from the servers. */
   readonly lookup: KeyLookup;
   /** What the servers answer to this contender while another has the lock. They are asked through its links, since the driver does not report that. */
@@ -46,6 +50,10 @@ type ObservedLease =
 
 export class ObservedCustomLock implements Lock {
   readonly #options: CustomLockOptions;
+  readonly #cancellation = new Cancellation();
+  readonly siblings: readonly Lock[];
+  /** From the grant until the driver is asked to release. */
+  #isHolding = false;
   #pendingAcquire: Promise<DriverGrant | DriverRefusal> | undefined;
   #acquireStarted: Nanos = 0;
   /** The end of the latest grant's lease, as seen at the grant. */
@@ -57,23 +65,24 @@ export class ObservedCustomLock implements Lock {
 
   constructor(options: CustomLockOptions) {
     this.#options = options;
+    this.siblings = options.siblings ?? [];
     const { extend } = options.driver;
     if (extend) this.extend = (_, token) => this.#extendBy(extend, token);
   }
 
   get traits(): ReportedTraits {
-    return { ...this.#options.driver.traits, extends: this.extend !== undefined };
+    return { ...this.#options.traits(), extends: this.extend !== undefined };
   }
 
   async lockRequested(signal: AbortSignal): Promise<void> {
     await this.#options.driver.wantsLock(signal);
-    if (!this.#options.hasLease && this.#options.driver.traits.asks) await this.#keyRemoved(signal);
+    if (!this.#options.hasLease && this.#options.traits().asks) await this.#keyRemoved(signal);
   }
 
   async acquire(): Promise<Granted | Refused | Unanswered> {
     if (!this.#pendingAcquire) {
       this.#acquireStarted = this.#options.clock.now();
-      this.#pendingAcquire = this.#options.driver.acquire();
+      this.#pendingAcquire = this.#cancellation.run('acquire', (cancel) => this.#options.driver.acquire(cancel));
     }
     const pendingAcquire = this.#pendingAcquire;
     const timer = new AbortController();
@@ -82,6 +91,13 @@ export class ObservedCustomLock implements Lock {
     this.#pendingAcquire = undefined;
     if (!('refused' in outcome)) return this.#granted(outcome);
     return { outcome: 'refused', reason: outcome.refused, answers: await this.#options.refusals() };
+  }
+
+  cancel(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean {
+    if (!this.#options.traits().cancels) return false;
+    if (operation !== 'release' || !this.#isHolding) return this.#cancellation.cancel(operation, onCancel);
+    this.#cancellation.cancelNextRelease(onCancel);
+    return true;
   }
 
   /** What the servers answer during an attempt that lasts its whole time. @throws the signal's reason, if the attempt is over before */
@@ -109,6 +125,7 @@ export class ObservedCustomLock implements Lock {
   async #granted({ token, fencing, validity, holder }: DriverGrant): Promise<Granted> {
     const { key, clock } = this.#options;
     const enteredAt = clock.now();
+    this.#isHolding = true;
     const reportedEnd = validity === undefined ? Number.POSITIVE_INFINITY : enteredAt + nanos(validity);
     const grant = {
       outcome: 'granted',
@@ -204,7 +221,9 @@ export class ObservedCustomLock implements Lock {
       () => undefined,
     );
     try {
-      const first = await Promise.race([driver.release(), keyGone(), timeout]);
+      this.#isHolding = false;
+      const released = this.#cancellation.run('release', (cancel) => driver.release(cancel));
+      const first = await Promise.race([released, keyGone(), timeout]);
       this.#releasedToken = token;
       if (first === 'timeout') return { outcome: 'unknown', reason: 'it did not confirm the release', answers: [] };
       return { outcome: 'done', answers: before ? removalsBetween(before, await lookup.find(key ?? ''), clock.now()) : [] };

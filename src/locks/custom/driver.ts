@@ -18,15 +18,21 @@ export interface DriverRefusal {
   readonly refused: string;
 }
 
-export interface LockDriver extends AsyncDisposable {
-  /** Resolves when the program asks for the lock. Rejects when it has ended. */
+/** One thread or task that takes the lock in a loop. `cancel` asks it to cancel the operation. */
+export interface AskerDriver {
+  /** Resolves when it asks for the lock. Rejects when the program has ended. */
   wantsLock(signal: AbortSignal): Promise<void>;
   /** One attempt. It may wait until the lock is free. */
-  acquire(): Promise<DriverGrant | DriverRefusal>;
-  /** Ends the hold, and resolves when the driver reports the lock released. */
-  release(): Promise<void>;
+  acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal>;
+  /** Ends the hold, and resolves when the driver reports the lock released. Rejects if the release was cancelled, and not repeated. */
+  release(cancel?: AbortSignal): Promise<void>;
   /** Extends the lease. Absent where the lock does not support it. */
   readonly extend?: () => Promise<void>;
+}
+
+export interface LockDriver extends AsyncDisposable {
+  /** Askers are numbered from 1. */
+  asker(number: number): AskerDriver;
   readonly traits: Omit<ReportedTraits, 'extends'>;
 }
 

@@ -2,11 +2,12 @@
 
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { messageOf, UsageError } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { OwnLock, OwnLockContext, OwnLockModule } from '../../model/lock-module.ts';
+import { MOST_ASKERS } from '../../model/scenario.ts';
 import { sharedLockError, sharingIn } from '../../model/sharing.ts';
-import type { DriverGrant, DriverRefusal, LockDriver } from './driver.ts';
-import { parseFencingToken } from './fencing-token.ts';
+import type { AskerDriver, LockDriver } from './driver.ts';
+import { ModuleAsker, takesSignal } from './module-asker.ts';
 
 interface ModuleExports {
   readonly default?: unknown;
@@ -55,23 +56,23 @@ const unloadable = (file: string, error: unknown): UsageError => {
 export class ModuleDriver implements LockDriver {
   readonly #lock: OwnLock;
   readonly #key: string;
-  #grant: unknown;
-  readonly extend?: () => Promise<void>;
-  #unreadable: string | undefined;
+  readonly #askers = new Map<number, ModuleAsker>();
 
   constructor(lock: OwnLock, key: string) {
     this.#lock = lock;
     this.#key = key;
-    if (lock.extend)
-      this.extend = async () => {
-        const answer = await lock.extend?.(this.#grant);
-        // Many libraries return nothing on success. A script that compares the token answers 0.
-        if (answer === false || answer === 0) throw new Error(`extend returned ${answer}`);
-      };
   }
 
   get traits(): LockDriver['traits'] {
-    return { word: this.#key, asks: true, ...(this.#unreadable !== undefined && { unreadable: this.#unreadable }) };
+    const { askers = MOST_ASKERS, acquire, release } = this.#lock;
+    const unreadable = this.#askers.get(1)?.unreadable;
+    return {
+      word: this.#key,
+      asks: true,
+      ...(askers >= 2 && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
+      ...([acquire, release].some(takesSignal) && { cancels: true }),
+      ...(unreadable !== undefined && { unreadable }),
+    };
   }
 
   static async connect(file: string, context: OwnLockContext, key: string): Promise<ModuleDriver> {
@@ -82,30 +83,10 @@ export class ModuleDriver implements LockDriver {
     return new ModuleDriver(lock, key);
   }
 
-  /** A module is called: the contender decides when. */
-  async wantsLock(): Promise<void> {}
-
-  /** `acquire` returns nothing, or throws, where the lock is refused. */
-  async acquire(): Promise<DriverGrant | DriverRefusal> {
-    try {
-      this.#grant = await this.#lock.acquire(this.#key);
-    } catch (error) {
-      return { refused: messageOf(error) };
-    }
-    if (this.#grant === undefined || this.#grant === null || this.#grant === false) return { refused: '`acquire` returned no grant' };
-    const { token, fencing, validity, lost } = this.#lock.tell?.(this.#grant) ?? {};
-    const fencingToken = fencing === undefined ? undefined : parseFencingToken(String(fencing));
-    if (fencing !== undefined && fencingToken === undefined) this.#unreadable ??= `fencing=${fencing}`;
-    return {
-      ...(token !== undefined && { token }),
-      ...(fencingToken !== undefined && { fencing: fencingToken }),
-      ...(validity !== undefined && { validity }),
-      ...(lost && { holder: { program: true, leaveSignal: lost, hasLeft: async () => false } }),
-    };
-  }
-
-  async release(): Promise<void> {
-    await this.#lock.release(this.#grant);
+  asker(number: number): AskerDriver {
+    const asker = this.#askers.get(number) ?? new ModuleAsker(this.#lock, this.#key);
+    this.#askers.set(number, asker);
+    return asker;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,7 @@
 /** Knows the values that other contenders' locks have, from the history, so that a contender does not take another's key for its own. */
 import { Tail } from '../../history/tail.ts';
 import type { EventOf } from '../../model/event.ts';
+import { processOf } from '../../model/life.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 
 const REMEMBERED_GRANTS = 1_000;
@@ -11,6 +12,8 @@ interface OtherGrant {
   readonly key: string;
   readonly grantedAt: Nanos;
   readonly leaseEnd: Nanos;
+  /** Its value does not identify the holder. Askers of one process may write the same value, such as that of their session. */
+  readonly sharesValue: boolean;
   /** Its release has begun, or its key was gone from all servers: the same value now belongs to another grant. */
   hasEnded: boolean;
 }
@@ -32,7 +35,7 @@ export class OtherHolders implements AsyncDisposable {
   has(token: string, leaseEnd: Nanos): boolean {
     this.#read();
     const grant = this.#grants.get(token);
-    if (!grant || !this.#sameValue) return grant !== undefined;
+    if (!grant?.sharesValue) return grant !== undefined;
     return !grant.hasEnded && (grant.leaseEnd === leaseEnd || Math.abs(grant.leaseEnd - leaseEnd) < SAME_END);
   }
 
@@ -48,11 +51,13 @@ export class OtherHolders implements AsyncDisposable {
         const grant = this.#grants.get(event.token ?? '');
         if (grant) grant.hasEnded = true;
       }
-      if (event.type === 'observed' && this.#sameValue) this.#observed(event);
+      if (event.type === 'observed') this.#observed(event);
       if (event.type !== 'ok' || event.f !== 'acquire' || event.token === undefined) continue;
       this.#grants.delete(event.token);
       const leaseEnd = event.until ?? Number.POSITIVE_INFINITY;
-      if (event.writer !== this.#self) this.#grants.set(event.token, { key: event.key, grantedAt: event.at, leaseEnd, hasEnded: false });
+      const sharesValue = this.#sameValue || processOf(event.writer) === processOf(this.#self);
+      if (event.writer !== this.#self)
+        this.#grants.set(event.token, { key: event.key, grantedAt: event.at, leaseEnd, sharesValue, hasEnded: false });
       const [oldest] = this.#grants.keys();
       if (this.#grants.size > REMEMBERED_GRANTS && oldest !== undefined) this.#grants.delete(oldest);
     }

@@ -1,15 +1,15 @@
 /**
- * Drives a custom lock that is a program. The program prints `try orders` before each attempt, and then
- * `enter orders` or `refused orders REASON`. Another `try` without either means that it was refused. After `try` and `enter` it waits for a line on standard input, which lets it acquire or release the
- * lock. During a hold it may print `lost orders REASON`.
+ * Drives a custom lock that is a program. The program prints `try orders` before each attempt, and then `enter orders` or `refused orders REASON`.
+ * After `try` and `enter` it waits for a line on standard input, which lets it acquire or release the lock. docs/lock-interface.md has the whole
+ * protocol. This file runs the process, and passes each message to its asker.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { EventEmitter, once } from 'node:events';
 import { within } from '../../model/deadline.ts';
-import type { HolderStatus } from '../../model/lock.ts';
+import { MOST_ASKERS } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { type DriverGrant, type DriverRefusal, EndedError, type LockDriver } from './driver.ts';
+import { EndedError, type LockDriver } from './driver.ts';
 import { LineSplitter } from './line-splitter.ts';
+import { ProgramAsker } from './program-asker.ts';
 import { type ProgramMessage, parseMessage } from './program-message.ts';
 
 /** A program may print without end. */
@@ -32,10 +32,7 @@ export interface ProgramOptions {
 export class ProgramDriver implements LockDriver {
   readonly #options: ProgramOptions;
   readonly #child: ChildProcess;
-  /** Messages that were not handled yet. */
-  readonly #messages: ProgramMessage[] = [];
-  /** Emits `change` for each message, and when the program ends. */
-  readonly #changes = new EventEmitter();
+  readonly #askers = new Map<number, ProgramAsker>();
   #word: string | undefined;
   #silence: NodeJS.Timeout | undefined;
   #lastLogLine: string | undefined;
@@ -43,16 +40,8 @@ export class ProgramDriver implements LockDriver {
   /** Log lines of the current chunk. They are written together: one write for each line would block the contender. */
   #unwrittenLog = '';
   #endReason: string | undefined;
-  /** The program has printed `try`, and waits for a line. */
-  #waitsForGo = false;
-  /** The program is acquiring the lock, or has said `refused` and not been sent `go` since. If it ends now, it is started again. */
-  #isAcquiring = false;
-  /** The program has printed `try` at least once. */
-  #asks = false;
   #entersUnasked = false;
   #unreadable: string | undefined;
-  /** Aborted when the current hold may have ended. */
-  #hold: AbortController | undefined;
 
   constructor(options: ProgramOptions) {
     this.#options = options;
@@ -82,18 +71,44 @@ export class ProgramDriver implements LockDriver {
   }
 
   get traits(): LockDriver['traits'] {
+    let askers = 0;
+    while (askers < MOST_ASKERS && this.#askers.get(askers + 1)?.asks) askers += 1;
     return {
       word: this.#word ?? this.#options.lockName,
-      asks: this.#asks,
+      asks: askers > 0,
+      ...(askers > 1 && { askers }),
+      ...(this.asker(1).isCancellable && { cancels: true }),
       ...(this.#entersUnasked && { entersUnasked: true }),
       ...(this.#unreadable !== undefined && { unreadable: this.#unreadable }),
     };
   }
 
+  asker(number: number): ProgramAsker {
+    const asker =
+      this.#askers.get(number) ??
+      new ProgramAsker({
+        send: (line) => void this.#child.stdin?.write(`${line}\n`),
+        endError: () => this.#endError(),
+        hasExited: () => this.#endReason !== undefined || this.#child.exitCode !== null || this.#child.signalCode !== null,
+      });
+    this.#askers.set(number, asker);
+    return asker;
+  }
+
   #end(reason: string): void {
     this.#endReason ??= reason;
-    this.#hold?.abort();
-    this.#changes.emit('change');
+    for (const asker of this.#askers.values()) asker.wake();
+  }
+
+  #endError(): EndedError | undefined {
+    if (this.#endReason === undefined) return undefined;
+    const askers = [...this.#askers.values()];
+    const output =
+      this.#lastLogLine === undefined
+        ? `it printed nothing${askers.some(({ asks }) => asks) ? ' but its messages' : ''}`
+        : `its last line: ${this.#lastLogLine}`;
+    const wasAcquiring = askers.some(({ isAcquiring }) => isAcquiring);
+    return new EndedError(`${this.#endReason}; ${output}`, wasAcquiring);
   }
 
   #line(line: string): void {
@@ -102,20 +117,39 @@ export class ProgramDriver implements LockDriver {
     if (this.#word === undefined && (message?.type === 'try' || message?.type === 'enter')) {
       const accept = (): void => {
         this.#word = message.key;
-        this.#receive(message);
+        this.#receive(message, line);
       };
-      if (message.key === this.#options.lockName) accept();
+      // Several askers print their messages in a row, and no log line looks like those.
+      if (message.key === this.#options.lockName || (message.type === 'try' && message.asker !== undefined)) accept();
       else this.#silence = setTimeout(accept, SILENCE);
-    } else if (message !== undefined && message.key === this.#word) this.#receive(message);
+    } else if (message !== undefined && message.key === this.#word) this.#receive(message, line);
     else this.#log(line);
   }
 
-  #receive(message: ProgramMessage): void {
-    if (message.type === 'enter' && this.#asks && !this.#isAcquiring) this.#enteredUnasked(message.key);
+  #receive(message: ProgramMessage, line: string): void {
+    const mistake = this.#misnamed(message);
+    if (mistake !== undefined) {
+      this.#lastLogLine = line.trim().slice(0, 300);
+      this.#end(mistake);
+      return;
+    }
+    const asker = this.#askerOf(message);
+    if (message.type === 'enter' && asker.asks && !asker.isAcquiring) this.#enteredUnasked(message.key);
     if (message.type === 'enter' && message.unreadable !== undefined) this.#enteredUnreadably(message.key, message.unreadable);
-    this.#messages.push(message);
-    this.#hold?.abort();
-    this.#changes.emit('change');
+    asker.receive(message);
+  }
+
+  /** A library's callback may not know the asker. Its message is then about the holder. */
+  #askerOf({ type, asker }: ProgramMessage): ProgramAsker {
+    const isAboutHolder = asker === undefined && (type === 'lost' || type === 'renewed');
+    return (isAboutHolder && [...this.#askers.values()].find(({ isInside }) => isInside)) || this.asker(asker ?? 1);
+  }
+
+  #misnamed(message: ProgramMessage): string | undefined {
+    const { type, asker } = message;
+    if (type === 'try' && message.unreadable !== undefined) return 'its askers must have numbers: as=1, as=2, …';
+    const needsName = type !== 'lost' && type !== 'renewed' && this.asker(1).isNamed;
+    return needsName && asker === undefined ? `its \`${type}\` must name the asker, as its \`try\` does` : undefined;
   }
 
   /** The program does not wait for a line while it holds the lock, so it took `leave` for the next `go`. A preflight reports that itself. */
@@ -145,84 +179,6 @@ export class ProgramDriver implements LockDriver {
   #flush(): void {
     if (this.#unwrittenLog !== '') this.#options.log(this.#unwrittenLog);
     this.#unwrittenLog = '';
-  }
-
-  /** The program waits for any line: the words are only for people who read along. */
-  #send(line: 'go' | 'leave'): void {
-    this.#child.stdin?.write(`${line}\n`);
-  }
-
-  /** Waits for the next message, and leaves it in `#messages`. */
-  async #next(signal?: AbortSignal): Promise<ProgramMessage> {
-    while (this.#messages.length === 0) {
-      if (this.#endReason !== undefined) {
-        const output =
-          this.#lastLogLine === undefined
-            ? `it printed nothing${this.#asks ? ' but its messages' : ''}`
-            : `its last line: ${this.#lastLogLine}`;
-        throw new EndedError(`${this.#endReason}; ${output}`, this.#isAcquiring);
-      }
-      await once(this.#changes, 'change', { ...(signal && { signal }) });
-    }
-    return this.#messages[0] as ProgramMessage;
-  }
-
-  /** Drops `lost` messages about a hold that has ended. */
-  #dropLost(): void {
-    while (this.#messages[0]?.type === 'lost') this.#messages.shift();
-  }
-
-  async wantsLock(signal: AbortSignal): Promise<void> {
-    this.#dropLost();
-    if (this.#waitsForGo) return;
-    const message = await this.#next(signal).catch((error: unknown) => {
-      if (error instanceof EndedError) throw error;
-    });
-    if (message?.type !== 'try') return;
-    this.#messages.shift();
-    this.#waitsForGo = true;
-    this.#asks = true;
-  }
-
-  async acquire(): Promise<DriverGrant | DriverRefusal> {
-    if (this.#waitsForGo) this.#send('go');
-    this.#waitsForGo = false;
-    this.#isAcquiring = true;
-    for (;;) {
-      const message = await this.#next();
-      if (message.type === 'try') {
-        this.#isAcquiring = false;
-        return { refused: 'it did not get the lock' };
-      }
-      this.#messages.shift();
-      if (message.type === 'lost') continue;
-      if (message.type !== 'enter') return { refused: message.reason };
-      this.#isAcquiring = false;
-      const { key: _, type: __, unreadable: ___, ...grant } = message;
-      return { ...grant, holder: this.#startHold() };
-    }
-  }
-
-  #startHold(): HolderStatus {
-    const hold = new AbortController();
-    this.#hold = hold;
-    if (this.#messages.length > 0 || this.#endReason !== undefined) hold.abort();
-    return {
-      program: true,
-      leaveSignal: hold.signal,
-      hasLeft: async () => {
-        // Everything that the program has printed by now is read within two turns of the event loop.
-        for (let turn = 0; turn < 2; turn += 1) await new Promise((resolve) => setImmediate(resolve));
-        const hasMovedOn = this.#messages.some(({ type }) => type !== 'lost'); // after `lost` it waits for a line
-        return hasMovedOn || this.#endReason !== undefined || this.#child.exitCode !== null || this.#child.signalCode !== null;
-      },
-    };
-  }
-
-  async release(): Promise<void> {
-    this.#dropLost();
-    this.#send('leave');
-    await this.#next();
   }
 
   /**

@@ -4,6 +4,10 @@ import { parseMessage } from './program-message.ts';
 it.each([
   ['try orders', { type: 'try', key: 'orders' }],
   ['\uFEFFTRY orders\r', { type: 'try', key: 'orders' }],
+  ['try orders cancellable as=2', { type: 'try', key: 'orders', cancellable: true, asker: 2 }],
+  ['try orders as=0', { type: 'try', key: 'orders', unreadable: 'as=0' }],
+  ['refused orders as=2 taken', { type: 'refused', key: 'orders', reason: 'taken', asker: 2 }],
+  ['renewed orders', { type: 'renewed', key: 'orders' }],
   ['enter orders', { type: 'enter', key: 'orders' }],
   ['enter orders fencing=12 token=a=b validity=5800', { type: 'enter', key: 'orders', fencing: '12', token: 'a=b', validity: 5_800 }],
   ['enter orders fencing=0x2A', { type: 'enter', key: 'orders', fencing: '42' }],
@@ -20,6 +24,9 @@ it.each([
   expect(parseMessage(line)).toEqual(message);
 });
 
-it.each(['', 'try', 'try again in a second', 'entering orders', 'retry orders', 'I enter orders'])('finds no message in %j', (line) => {
-  expect(parseMessage(line)).toBeUndefined();
-});
+it.each(['', 'try', 'try again in a second', 'entering orders', 'retry orders', 'renewed orders in 3 ms', 'I enter orders'])(
+  'finds no message in %j',
+  (line) => {
+    expect(parseMessage(line)).toBeUndefined();
+  },
+);

@@ -13,12 +13,28 @@ interface EnterMessage {
   readonly unreadable?: string;
 }
 
-export type ProgramMessage =
-  | { readonly type: 'try'; readonly key: string }
-  | EnterMessage
-  | { readonly type: 'refused' | 'lost'; readonly key: string; readonly reason: string };
+interface TryMessage {
+  readonly type: 'try';
+  readonly key: string;
+  /** The asker accepts `cancel`. */
+  readonly cancellable?: true;
+  /** An `as=` that is no asker's number. */
+  readonly unreadable?: string;
+}
 
-const MESSAGE = /^(try|enter|refused|lost)\s+(\S+)\s*(.*)$/i;
+type UnnamedMessage =
+  | TryMessage
+  | EnterMessage
+  | { readonly type: 'refused' | 'lost'; readonly key: string; readonly reason: string }
+  | { readonly type: 'renewed'; readonly key: string }
+  | { readonly type: 'unreleased'; readonly key: string };
+
+/** `asker`: the number in `as=2`. */
+export type ProgramMessage = UnnamedMessage & { readonly asker?: number };
+
+const MESSAGE = /^(try|enter|refused|lost|renewed|unreleased)\s+(\S+)\s*(.*)$/i;
+const ASKER = /(?:^|\s)as=([1-9]\d*)(?=\s|$)/i;
+const TRY_DETAIL = /^(?:cancellable|as=.*)$/i;
 
 /** `name=value`, in any order. */
 const detailsIn = (text: string): ReadonlyMap<string, string> =>
@@ -27,10 +43,26 @@ const detailsIn = (text: string): ReadonlyMap<string, string> =>
 /** @returns undefined for a line that is no message */
 export const parseMessage = (line: string): ProgramMessage | undefined => {
   const [, word = '', key = '', rest = ''] = MESSAGE.exec(line.replace(/^\uFEFF/, '').trim()) ?? [];
-  const type = word.toLowerCase();
-  if (type === 'try') return rest === '' ? { type, key } : undefined;
+  const asker = ASKER.exec(rest)?.[1];
+  const message = messageFrom(word.toLowerCase(), key, rest.replace(ASKER, '').trim());
+  return message && asker !== undefined ? { ...message, asker: Number(asker) } : message;
+};
+
+const messageFrom = (type: string, key: string, rest: string): UnnamedMessage | undefined => {
+  if (type === 'try') return tryMessage(key, rest === '' ? [] : rest.split(/\s+/));
   if (type === 'refused' || type === 'lost') return { type, key, reason: rest || 'it gave no reason' };
-  if (type !== 'enter') return undefined;
+  if (type === 'renewed' || type === 'unreleased') return rest === '' ? { type, key } : undefined;
+  return type === 'enter' ? enterMessage(key, rest) : undefined;
+};
+
+const tryMessage = (key: string, words: readonly string[]): TryMessage | undefined => {
+  if (!words.every((word) => TRY_DETAIL.test(word))) return undefined;
+  const unreadable = words.find((word) => word.includes('='));
+  const isCancellable = words.some((word) => !word.includes('='));
+  return { type: 'try', key, ...(isCancellable && { cancellable: true }), ...(unreadable !== undefined && { unreadable }) };
+};
+
+const enterMessage = (key: string, rest: string): EnterMessage => {
   const details = detailsIn(rest);
   const token = details.get('token');
   const fencing = parseFencingToken(details.get('fencing') ?? '');
@@ -40,7 +72,7 @@ export const parseMessage = (line: string): ProgramMessage | undefined => {
   const sharing = sharingIn({ ...Object.fromEntries(details), ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }) });
   const unreadable = sharing ?? (noNumber && `${noNumber}=${details.get(noNumber)}`);
   return {
-    type,
+    type: 'enter',
     key,
     ...(token && { token }),
     ...read,

@@ -24,8 +24,9 @@ const settings = (all: Readonly<Record<string, string>>): string =>
 const extension = ({ every, onRefusal }: Extension): string =>
   `extends every ${timeInWords(every)}, and ${onRefusal === 'leave' ? 'leaves' : 'works on'} when that is refused`;
 
-const roleInWords = (name: string, { hold, think, retry, attempts, extend, connects }: Role): string =>
+const roleInWords = (name: string, { hold, think, retry, attempts, extend, connects, askers }: Role): string =>
   `${name} ${[
+    ...(askers ? [`has ${plural(askers, 'asker')}`] : []),
     ...(hold ? [`holds ${rangeInWords(hold)}`] : []),
     ...(think ? [`thinks ${rangeInWords(think)}`] : []),
     ...(retry ? [`retries after ${rangeInWords(retry)}`] : []),

@@ -3,6 +3,7 @@
 import { type FaultSpan, FaultSpans } from '../../history/fault-spans.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /** A span (`<-- cut … -->`), or a moment: then `to` equals `from`. */
@@ -25,7 +26,7 @@ export class NemesisMarks {
     if (event.type === 'fault') this.#fault(event, line);
     if (event.type === 'ok' && event.f === 'acquire') this.#grants(event);
     if (event.type === 'milestone' && event.what === 'promoted') this.#promoted(event);
-    if (event.type === 'kill' && !this.#faults.lasting.some(({ targets }) => targets.includes(event.contender)))
+    if (event.type === 'kill' && !this.#faults.lasting.some(({ targets }) => targets.includes(processOf(event.contender))))
       this.#moment('kill', `kill ${event.contender}`, event.at);
   }
 

@@ -2,7 +2,7 @@
 
 import { hasHiddenLease, isSelfDriven } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
-import { contenderNames, isLongWork } from '../../model/scenario.ts';
+import { askerNames, isLongWork } from '../../model/scenario.ts';
 import type { Clock, Origin } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -23,7 +23,7 @@ export const beginLineOf = (
   { keys, nodes }: Pick<Begin, 'keys' | 'nodes'>,
 ): Begin => {
   const { scenario, lock, topology, story, expectation, reference } = plan;
-  const { ttl, fenced, contenders } = story.workload;
+  const { ttl, fenced } = story.workload;
   const { grants, needs } = ARRANGEMENTS[topology];
   const traits = lock.customLock?.traits;
   const hasSessions = clientsOf(topology)?.sessions === true;
@@ -45,7 +45,7 @@ export const beginLineOf = (
     ...(fenced && { fenced: true }),
     ...(lock.stores && { stores: lock.stores }),
     ...(traits?.staysWhenFree && { staysWhenFree: true }),
-    contenders: contenderNames(contenders),
+    contenders: askerNames(story.workload),
     ...(isSelfDriven(traits) && { work: true }),
     ...(traits?.jobLock !== undefined && { lockPer: traits.isQueue ? 'job' : 'key' }),
     ...(traits?.jobLock === null && { unwatched: true }),

@@ -27,6 +27,8 @@ const source = z.union([
 const manners = z.object({
   word: z.string(),
   extends: z.boolean(),
+  askers: z.number().int().positive().optional(),
+  cancels: z.literal(true).optional(),
   key: z.string(),
   ownTtl: z.number().positive().nullable().optional(),
   askedTtl: z.number().positive().optional(),

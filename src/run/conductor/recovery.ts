@@ -1,7 +1,7 @@
 /** After the faults the lock must be seen to work again. */
 import { isGrant } from '../../history/is-grant.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
@@ -15,6 +15,7 @@ const CONTENTION_LIMIT: Millis = 10_000;
 
 export interface RecoveryOptions {
   readonly recovery: Story['recovery'];
+  readonly begin: Begin;
   readonly contenders: Contenders;
   readonly contention: LiveContention;
   readonly watch: Watch;
@@ -23,12 +24,20 @@ export interface RecoveryOptions {
 }
 
 /** Waits for the wanted number of grants, and records whether they came in time. */
-export const awaitRecovery = async ({ recovery: wanted, contenders, contention, watch, log, signal }: RecoveryOptions): Promise<void> => {
+export const awaitRecovery = async ({
+  recovery: wanted,
+  begin,
+  contenders,
+  contention,
+  watch,
+  log,
+  signal,
+}: RecoveryOptions): Promise<void> => {
   const { grants, within, unhealed } = wanted;
   watch.mark();
   contenders.recover();
   let grantCount = 0;
-  const granted = (event: HistoryEvent): boolean => isGrant(event) && ++grantCount === grants;
+  const granted = (event: HistoryEvent): boolean => isGrant(event, begin) && ++grantCount === grants;
   const recovered = await unlessLate(watch.next(granted, within, signal), undefined, signal);
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
   if (recovered) log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);

@@ -17,7 +17,7 @@ export class RunHistory extends LiveHistory {
     super(options);
     this.begin = begin;
     this.nemesisWriter = this.writerOf('nemesis');
-    this.tally = new Tally(progress);
+    this.tally = new Tally(progress, begin);
     this.watch.onEvent((event) => this.tally.observe(event));
     this.watch.onEvent((event) => this.schedule.observe(event));
     this.writer.append(begin, 0);

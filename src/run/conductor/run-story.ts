@@ -51,7 +51,7 @@ export const runStory = async ({ history, seed, onBypass, ...context }: StoryCon
   watch.onEvent((event) => contention.observe(event));
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
-    await awaitRecovery({ recovery: story.recovery, contenders, contention, watch, log, signal });
+    await awaitRecovery({ recovery: story.recovery, begin: history.begin, contenders, contention, watch, log, signal });
   };
   using _ = new BypassDetector({ cluster: context.cluster, connections: () => contenders.connections(), injectedFaults, log, onBypass });
   await nemesis.prepare();

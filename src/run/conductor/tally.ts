@@ -1,6 +1,6 @@
 /** Counts lines, grants and faults while a history is written: for the progress, the report's phases and the `end` line. */
 import { isGrant } from '../../history/is-grant.ts';
-import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/life.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { millis } from '../../model/time.ts';
@@ -8,6 +8,7 @@ import type { Phase } from '../../model/verdict.ts';
 
 export class Tally {
   readonly #progress: RunProgress;
+  readonly #begin: Begin;
   /** The highest line number of each writer: a writer that has died cannot report it. */
   readonly lines = new Map<string, number>();
   /** Each step's `inject` line. */
@@ -16,13 +17,14 @@ export class Tally {
   readonly #faults = { injected: 0, proved: 0, healed: 0, nanos: 0 };
   grants = 0;
 
-  constructor(progress: RunProgress) {
+  constructor(progress: RunProgress, begin: Begin) {
+    this.#begin = begin;
     this.#progress = progress;
   }
 
   observe(event: HistoryEvent): void {
     this.lines.set(incarnationOf(event), event.seq);
-    if (isGrant(event)) {
+    if (isGrant(event, this.#begin)) {
       this.grants += 1;
       this.#progress.granted();
     }

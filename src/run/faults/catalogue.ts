@@ -3,6 +3,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import { bandwidth } from './bandwidth.ts';
 import { blockLoop } from './block-loop.ts';
+import { cancel } from './cancel.ts';
 import { cut } from './cut.ts';
 import { cutReplication } from './cut-replication.ts';
 import { cutSentinels } from './cut-sentinels.ts';
@@ -50,6 +51,7 @@ export const FAULTS: readonly Fault[] = [
   killContender,
   blockLoop,
   stepContenderClock,
+  cancel,
 ];
 
 /** @throws UsageError naming the unknown fault or the wrong parameter. */

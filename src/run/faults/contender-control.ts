@@ -1,5 +1,5 @@
 /** What faults and the nemesis may do to contenders. */
-import type { GateName } from '../../model/event.ts';
+import type { Cancellable, GateName } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
 export type GateState = 'open' | 'closed';
@@ -7,8 +7,16 @@ export type GateState = 'open' | 'closed';
 export interface ContenderControl {
   /** Names of live contenders, stopped ones included. */
   readonly alive: readonly string[];
+  /** The askers of these contenders, such as `c1`, `c1/2` and `c2`. Each has its own gates. */
+  readonly askers: readonly string[];
   /** Resolves when the contender has confirmed; at once if it is stopped. A closed `exit` gate opens by itself after `atMost`. */
-  gate(contender: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void>;
+  gate(asker: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void>;
+  /**
+   * Asks an asker to cancel its pending acquire or release; with `operation`, only that one. During a hold, `release` cancels the coming release
+   * before it has sent anything. The history gets a `cancel` line when the lock hears of it.
+   * @returns false if there was nothing to cancel, or the lock lacks the trait `cancels`
+   */
+  cancel(asker: string, operation?: Cancellable): Promise<boolean>;
   /** Opens all gates of all contenders, and lifts the limits on attempts. */
   recover(): void;
   /** The states of all processes of its group, one letter each as in proc(5). Empty when it has ended. */

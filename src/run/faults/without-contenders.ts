@@ -13,7 +13,9 @@ const nobody = (): never => {
 
 const NO_CONTENDERS: ContenderControl = {
   alive: [],
+  askers: [],
   gate: nobody,
+  cancel: nobody,
   recover: nobody,
   states: nobody,
   stop: nobody,

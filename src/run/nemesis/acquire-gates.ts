@@ -39,7 +39,7 @@ export class AcquireGates {
 
   /** Opens all gates but those that the scenario keeps closed. */
   async open(): Promise<void> {
-    const names = this.#contenders.alive.filter((name) => !this.#closed.has(name));
+    const names = this.#contenders.askers.filter((name) => !this.#closed.has(name));
     await Promise.all(names.map((name) => this.#contenders.gate(name, 'acquire', 'open')));
   }
 }

@@ -77,7 +77,7 @@ export class Detention {
 
   #candidatesOf({ when, detain }: Step): readonly string[] {
     if (!detain || when.on !== 'event') return [];
-    return when.by === undefined ? this.#options.contenders.alive : [when.by];
+    return when.by === undefined ? this.#options.contenders.askers : [when.by];
   }
 
   /** Call when the step was triggered or missed: from then on no more exit gates close for it. */
@@ -90,7 +90,7 @@ export class Detention {
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { contenders, watch, signal, observationsWritten } = this.#options;
     this.#holdObserver.detain(holder);
-    await this.#open(contenders.alive.filter((name) => name !== holder));
+    await this.#open(contenders.askers.filter((name) => name !== holder));
     if (until === 'done') return;
     const isOver = (): boolean => this.#holdObserver.isOver(holder, until);
     const release = async (): Promise<void> => {
@@ -123,7 +123,7 @@ export class Detention {
   }
 
   releaseAll(): Promise<void> {
-    return this.#open(this.#options.contenders.alive);
+    return this.#open(this.#options.contenders.askers);
   }
 
   /** Resolves when the detained holder has been released. */

@@ -4,7 +4,7 @@
  * A holder that leaves by itself or dies is not reported here: the checks judge it.
  */
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { type Detain, isContenderName, type Workload } from '../../model/scenario.ts';
+import { askerNames, type Detain, isContenderName, type Workload } from '../../model/scenario.ts';
 
 type DetainedUntil = Detain['until'];
 
@@ -131,7 +131,7 @@ export class HoldObserver {
   }
 
   get #allOthersFinished(): boolean {
-    return this.#outOfAttempts.size === this.#workload.contenders - 1;
+    return this.#outOfAttempts.size === askerNames(this.#workload).length - 1;
   }
 
   /** Remembers the holder's present hold. The returned function says, in words, if its time ran out before the fault landed. */

@@ -10,7 +10,7 @@ import { InfrastructureError, messageOf, UsageError } from '../../model/errors.t
 import type { HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
 import { duration, list } from '../../model/phrases.ts';
-import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
+import { askerNames, DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -189,6 +189,7 @@ export class Nemesis {
       watch,
       key,
       heldKey: this.#heldKey,
+      askers: askerNames(story.workload),
       start,
       ttl: story.workload.ttl,
       earlyExits: this.#earlyExits,

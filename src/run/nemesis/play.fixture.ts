@@ -46,6 +46,10 @@ class Channel implements ContenderControl {
     return [...this.#actors.keys()].filter((name) => this.#states.get(name) !== 'dead');
   }
 
+  get askers(): string[] {
+    return this.alive;
+  }
+
   gate: ContenderControl['gate'] = async (name, gate, state, atMost) => {
     if (state === 'closed') this.#actors.get(name)?.gates.close(gate, atMost);
     else this.#actors.get(name)?.gates.open(gate);
@@ -70,6 +74,7 @@ class Channel implements ContenderControl {
     this.#conductor.append({ type: 'death', contender: name, of: 1, code: null, signal: 'SIGKILL' }, this.#stage.clock.now());
   }
 
+  cancel = notHere;
   recover = notHere;
   restart = notHere;
   block = notHere;

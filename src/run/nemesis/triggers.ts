@@ -18,6 +18,8 @@ export interface TriggerContext extends FaultContext {
   readonly key: string;
   /** The key of the event that last triggered a step. */
   readonly heldKey: string | undefined;
+  /** All askers of the story, dead ones included. */
+  readonly askers?: readonly string[];
   /** When the workload started. */
   readonly start: Nanos;
   /** Contenders that wait at their acquire gate. */
@@ -42,11 +44,13 @@ const nth = (count: number, matches: (event: HistoryEvent) => boolean): ((event:
 const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 
 const matching =
-  ({ type, by, key, held, f = 'acquire' }: Extract<Trigger, { on: 'event' }>, { holder, heldKey }: TriggerContext) =>
+  ({ type, by, key, held, f = 'acquire' }: Extract<Trigger, { on: 'event' }>, { holder, heldKey, askers }: TriggerContext) =>
   (event: HistoryEvent): boolean => {
     const wanted = type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
     if (!wanted || event.writer === TAP || (event.type === 'gap' && event.program)) return false;
-    const who = processOf(event.type === 'death' ? event.contender : event.writer);
+    const name = event.type === 'death' ? event.contender : event.writer;
+    // A job's lines count as its contender's.
+    const who = askers?.includes(name) ? name : processOf(name);
     if (held && !(who !== holder && 'key' in event && event.key === heldKey)) return false;
     if (by !== undefined && who !== by) return false;
     if (key !== undefined && !('key' in event && event.key === key)) return false;
@@ -55,9 +59,9 @@ const matching =
 
 /** Closes all acquire gates, and resolves when every contender waits there: then nobody holds the lock, and no request is under way. */
 const gatherAtAcquireGate = async ({ contenders, watch, signal, atGate }: TriggerContext, limit: Millis): Promise<void> => {
-  await Promise.all(contenders.alive.map((name) => contenders.gate(name, 'acquire', 'closed')));
+  await Promise.all(contenders.askers.map((name) => contenders.gate(name, 'acquire', 'closed')));
   watch.look();
-  const all = (): boolean => contenders.alive.every((name) => atGate.has(name));
+  const all = (): boolean => contenders.askers.every((name) => atGate.has(name));
   if (all()) return;
   watch.mark();
   if (!all()) await watch.next(all, limit, signal);

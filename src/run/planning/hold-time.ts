@@ -1,5 +1,5 @@
 /** Scales how long holders work: to longer than the lease, or to the time of `--work`. */
-import { contenderNames, type Extension, isLongWork, type Role, type Story } from '../../model/scenario.ts';
+import { askerNames, type Extension, isLongWork, type Role, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { mapRoles, withLongerLimits } from './story-steps.ts';
 
@@ -30,7 +30,7 @@ export const withTtl = (story: Story, ttl: Millis): Story => {
 export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean): Story => {
   const { steps, workload, recovery } = story;
   const renewal: Extension | undefined = renewable ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' } : undefined;
-  const roles = contenderNames(workload.contenders).map((name): [string, Role] => {
+  const roles = askerNames(workload).map((name): [string, Role] => {
     const role = workload.roles?.[name];
     const extend = role?.extend ?? workload.extend ?? renewal;
     return [name, { ...role, hold: [holdTime, holdTime], ...(extend && { extend }) }];

@@ -65,7 +65,7 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
           resource: 'orders',
           key: 'lock:orders',
           workload: WORKLOAD,
-          waits: false,
+          waiting: [],
           servers: cluster.serversFor(name),
           ledger: cluster.ledger,
           ...(customLock && { customLock }),

@@ -43,7 +43,7 @@ it('has ended in order where its end is seen before its last words are read', as
         resource: 'orders',
         key: 'lock:orders',
         workload: { contenders: 2, ttl: 500, hold: [1, 1], think: [1, 1], retry: [1, 1] },
-        waits: true,
+        waiting: [name],
         servers: cluster.serversFor(name),
         ledger: cluster.ledger,
       } satisfies Assignment);
@@ -116,7 +116,7 @@ describe('a process that may stay', () => {
       resource: 'orders',
       key: 'lock:orders',
       workload,
-      waits: false,
+      waiting: [],
       servers: cluster.serversFor(name),
       ledger: cluster.ledger,
       mayStay: true,

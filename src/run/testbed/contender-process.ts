@@ -117,6 +117,7 @@ export class ContenderProcess {
       case 'gate-set':
       case 'wall':
       case 'traits':
+      case 'cancelled':
       case 'looked':
         this.#replies.get(message.id)?.(message);
         this.#replies.delete(message.id);

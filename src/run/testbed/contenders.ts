@@ -6,8 +6,9 @@ import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { GateName } from '../../model/event.ts';
-import { incarnationName } from '../../model/life.ts';
+import type { Cancellable, GateName } from '../../model/event.ts';
+import { incarnationName, processOf } from '../../model/life.ts';
+import { askersOf } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { connectionsOfGroups } from '../../servers/runtime/connections.ts';
 import { createControls, setProcessControl } from '../../servers/runtime/preload.ts';
@@ -59,6 +60,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** Folder of the process controls, if there are any. */
   readonly #processControls: string | undefined;
   #assignmentOf: AssignmentOf | undefined;
+  /** Known once the contenders have their assignments. */
+  #workload: Pick<Assignment['workload'], 'roles'> = {};
   readonly #blockedUntil = new Map<string, Nanos>();
   /** The state of each acquire gate. A contender that restarts finds it unchanged. */
   readonly #isAcquireGateClosed = new Map<string, boolean>();
@@ -92,7 +95,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       onWrite: wrote,
       onProgramEnd: (wasAcquiring) => this.#acceptProgramEnd(name, incarnation, wasAcquiring),
       onDeath: (code, signal) => {
-        writer.append({ type: 'death', contender: name, of: incarnation, code, signal }, clock.now());
+        for (const contender of this.#askersOf(name))
+          writer.append({ type: 'death', contender, of: incarnation, code, signal }, clock.now());
         wrote();
       },
     });
@@ -129,6 +133,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async #connect(member: ContenderProcess, assignment: Assignment, signal: AbortSignal): Promise<void> {
     const what = `contender ${member.name} connecting`;
+    this.#workload = assignment.workload;
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
@@ -152,6 +157,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return this.#members.filter(({ alive }) => alive).map(({ name }) => name);
   }
 
+  get askers(): readonly string[] {
+    return this.alive.flatMap((name) => this.#askersOf(name));
+  }
+
+  #askersOf(contender: string): readonly string[] {
+    return askersOf(this.#workload, contender);
+  }
+
   /** Errors that contenders reported. */
   get failures(): readonly string[] {
     return this.#members.flatMap(({ name, failure }) => (failure === undefined ? [] : [`${name}: ${failure}`]));
@@ -164,18 +177,25 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     else this.#closedExitGates.delete(name);
     const member = this.#living(name);
     if (!member) return;
-    const set = member.ask((id) => ({ type: 'gate', id, gate, closed, ...(atMost !== undefined && { atMost }) }));
+    const set = member.ask((id) => ({ type: 'gate', id, asker: name, gate, closed, ...(atMost !== undefined && { atMost }) }));
     const isStopped = (): boolean => member.pid !== undefined && processTable.stateOf(member.pid) === 'T';
     // A stopped contender reads the message when it continues, before anything else; a blocked one when its event loop is free.
     if (isStopped()) return;
-    const blocked = Math.max(0, millis((this.#blockedUntil.get(name) ?? 0) - this.#options.clock.now()));
+    const blocked = Math.max(0, millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()));
     await within(blocked + GATE_LIMIT, `contender ${name} closing or opening its ${gate} gate`, set).catch((error: unknown) => {
       if (!isStopped()) throw error;
     });
   }
 
+  async cancel(asker: string, operation?: Cancellable): Promise<boolean> {
+    const answer = this.#living(asker)?.ask((id) => ({ type: 'cancel', id, asker, ...(operation && { operation }) }));
+    const reply = answer && (await within(GATE_LIMIT, `${asker} cancelling`, answer));
+    return reply?.type === 'cancelled' && reply.found;
+  }
+
+  /** The process of a contender, or of one of its askers. */
   #living(name: string): ContenderProcess | undefined {
-    return this.#members.find((member) => member.name === name && member.alive);
+    return this.#members.find((member) => member.name === processOf(name) && member.alive);
   }
 
   states(name: string): readonly string[] {
@@ -223,10 +243,16 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const before = this.#members.filter((member) => member.name === name).length;
     const member = this.#start(name, before + 1);
     const assignment = this.#assignmentOf?.(name, before + 1);
-    if (assignment) member.tell({ ...assignment, waits: this.#isAcquireGateClosed.get(name) ?? assignment.waits });
-    if (this.#closedExitGates.has(name)) {
-      const atMost = this.#closedExitGates.get(name);
-      member.ask((id) => ({ type: 'gate', id, gate: 'exit', closed: true, ...(atMost !== undefined && { atMost }) })).catch(() => {});
+    const askers = this.#askersOf(name);
+    if (assignment) {
+      const waiting = askers.filter((asker) => this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker));
+      member.tell({ ...assignment, waiting });
+    }
+    for (const asker of askers.filter((one) => this.#closedExitGates.has(one))) {
+      const atMost = this.#closedExitGates.get(asker);
+      member
+        .ask((id) => ({ type: 'gate', id, asker, gate: 'exit', closed: true, ...(atMost !== undefined && { atMost }) }))
+        .catch(() => {});
     }
     member.tell({ type: 'go' });
     if (this.#recovering) member.tell({ type: 'recover' });
@@ -278,7 +304,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async #kill(member: ContenderProcess, reason: string): Promise<void> {
     if (!member.alive) return;
     const { writer, clock } = this.#options;
-    writer.append({ type: 'kill', contender: member.name, of: member.incarnation, reason }, clock.now());
+    for (const contender of this.#askersOf(member.name))
+      writer.append({ type: 'kill', contender, of: member.incarnation, reason }, clock.now());
     await member.kill();
   }
 

@@ -72,13 +72,7 @@ export class Testbed implements AsyncDisposable {
   }
 
   /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
-  async assign({
-    waiting,
-    serversFor: linksFor = (name) => this.cluster.serversFor(name),
-    variables,
-    customLock,
-    ...task
-  }: Task): Promise<void> {
+  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), variables, customLock, ...task }: Task): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
@@ -96,7 +90,6 @@ export class Testbed implements AsyncDisposable {
         incarnation,
         history: history.file,
         origin,
-        waits: waiting.includes(name),
         servers: serversFor(name),
         ledger: this.cluster.ledger,
         mayStay,

@@ -45,9 +45,9 @@ export class OverrunExcuses {
   }
 
   readonly on: Handlers = {
-    'invoke extend': ({ writer, seen }) => {
+    'invoke extend': ({ writer, seen, reported }) => {
       this.#renews = true;
-      if (!seen) this.#extended.add(writer);
+      if (!seen && !reported) this.#extended.add(writer);
     },
     gate: ({ writer, gate, state, at }) => {
       if (gate !== 'exit') return;

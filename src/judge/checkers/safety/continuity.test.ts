@@ -30,6 +30,15 @@ describe('continuity', () => {
     });
   });
 
+  it.each([
+    [1, 'pass'],
+    [2, 'fail'],
+  ])('after another was inside, %i reported renewals are a %s: the first report may be late', (reports, verdict) => {
+    const story = new HistoryBuilder().acquireAndEnter('c1').wait(1_100).acquireAndEnter('c2').exitAndRelease('c2');
+    for (let count = 0; count < reports; count += 1) story.extend('c1', 'ok', { reported: true });
+    expect(check(story).verdict).toBe(verdict);
+  });
+
   it('fails where the key was seen, and then was on no node', () => {
     const result = check(
       new HistoryBuilder().acquireAndEnter('c1').observed({ 'redis-1': 'c1' }).observed({ 'redis-1': null }).extend('c1'),

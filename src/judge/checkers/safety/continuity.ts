@@ -25,6 +25,8 @@ interface HeldLease {
   /** Its token was once seen as the key's value. Only then does a missing token mean a lost key. */
   tokenSeen: boolean;
   interruption: Interruption | undefined;
+  /** The line of its program's latest report of a renewal, or of the grant. The next reported renewal began after it. */
+  reportLine: number;
 }
 
 const areApart = (one: Grant, other: Grant): boolean => {
@@ -60,10 +62,10 @@ export class ContinuityCheck implements Checker {
     },
     granted: (grant) => {
       this.#end(holderIncarnation(grant), grant.key);
-      this.#leases.push({ grant, tokenSeen: false, interruption: undefined });
+      this.#leases.push({ grant, tokenSeen: false, interruption: undefined, reportLine: grant.okLine });
     },
     'invoke release': (event) => this.#end(incarnationOf(event), event.key),
-    'ok extend': (event, line) => this.#extended(event, line, this.#holds.endedOperation?.line ?? 0),
+    'ok extend': (event, line) => this.#extended(event, line),
     observed: (event, line) => this.#observed(event, line),
     death: (event) => this.#end(endedIncarnation(event)),
   };
@@ -99,12 +101,16 @@ export class ContinuityCheck implements Checker {
     }
   }
 
-  /** `invokeLine`: the line of its `invoke`. */
-  #extended(event: EventOf<'ok'>, line: number, invokeLine: number): void {
+  #extended(event: EventOf<'ok'>, line: number): void {
     const { writer, key, at } = event;
     const lease = this.#leases.find(({ grant }) => grant.key === key && holderIncarnation(grant) === incarnationOf(event));
     this.#extensions += 1;
-    if (!lease?.interruption || lease.interruption.line > invokeLine) return;
+    if (!lease) return;
+    const invoked = this.#holds.endedOperation;
+    // A program may be stopped between a true renewal and its report.
+    const beganAfter = invoked?.event.reported ? lease.reportLine : (invoked?.line ?? 0);
+    if (invoked?.event.reported) lease.reportLine = line;
+    if (!lease.interruption || lease.interruption.line > beganAfter) return;
     const { grant, interruption } = lease;
     this.#bridged += 1;
     this.#findings.add({

@@ -4,7 +4,7 @@
  */
 import { UsageError } from '../../../model/errors.ts';
 import { hasUnsupportedFault, supportedByServers } from './abilities.ts';
-import { suitableForCustomLock, suitableForLock } from './lock.ts';
+import { suitableForCustomLock, suitableForLock, supportedByAskers } from './lock.ts';
 import type { Candidate } from './rule.ts';
 import { possibleOnUsersServers, possibleWithServerCount, safeOnExternalServers } from './servers.ts';
 
@@ -14,6 +14,7 @@ const RULES = [
   possibleOnUsersServers,
   suitableForCustomLock,
   suitableForLock,
+  supportedByAskers,
   supportedByServers,
 ];
 

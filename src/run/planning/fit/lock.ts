@@ -29,6 +29,23 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   return undefined;
 };
 
+/** Only a custom lock can have several askers, or cancel an operation. */
+export const supportedByAskers: Rule = ({ story, lock }) => {
+  const { askers = 1, cancels } = lock.customLock?.traits ?? {};
+  const wanted = Math.max(1, ...Object.values(story.workload.roles ?? {}).map((role) => role.askers ?? 1));
+  if (wanted > askers)
+    return {
+      why: `needs ${wanted} askers in one process, and the lock ${lock.name} has ${askers}`,
+      hint: 'Use a module, or a program whose threads print `try KEY as=1`, `try KEY as=2`, …',
+    };
+  if (!cancels && faultsOf(story).some(({ kind }) => effectsOf(kind).cancels))
+    return {
+      why: `cancels an acquire or a release, which the lock ${lock.name} does not support`,
+      hint: 'Use a module whose functions take a signal, or a program that prints `try KEY cancellable`.',
+    };
+  return undefined;
+};
+
 export const suitableForCustomLock: Rule = ({ story, lock, topology, isReplay }) => {
   if (isReplay || !lock.customLock) return undefined;
   const customLock = { ...lock.customLock, on: topology };

@@ -54,8 +54,10 @@ export const mistakesIn = (value: unknown): Mistake[] => [
 const ttlFor = (topology: TopologyKind): Millis => (can(topology, 'succession') ? 10_000 : 2_000);
 
 /** By default the first step waits for a holder, unless all contenders wait for a step. */
-const firstMoment = ({ contenders, waiting = [] }: ParsedStory['workload']): Trigger =>
-  new Set(waiting).size < contenders ? { on: 'event', type: 'enter' } : { on: 'previous' };
+const firstMoment = ({ contenders, roles = {}, waiting = [] }: ParsedStory['workload']): Trigger =>
+  new Set(waiting).size < Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, contenders)
+    ? { on: 'event', type: 'enter' }
+    : { on: 'previous' };
 
 /** Adds the defaults that depend on the topology, the lease and the order of steps. */
 const completeStory = (topology: TopologyKind, { workload, steps, recovery, ...otherFields }: ParsedStory): object => {

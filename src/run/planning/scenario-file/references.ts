@@ -4,7 +4,7 @@
  */
 
 import { isRecord } from '../../../model/is-record.ts';
-import { isContenderName } from '../../../model/scenario.ts';
+import { ASKER_NAME } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import type { Mistake } from './mistakes.ts';
@@ -12,20 +12,24 @@ import { entriesOf, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
 const NAMING_CONTENDERS: readonly PropertyKey[] = ['nodes', 'from', 'contender', 'by', 'until', 'let', 'keep', 'waiting'];
-const contenderIn = (text: string): string | undefined => /^(?:votes of |exit of )?(c\d+)$/.exec(text)?.[1];
+const contenderIn = (text: string): string | undefined => /^(?:votes of |exit of )?(c\d+(?:\/\d+)?)$/.exec(text)?.[1];
 
 const unknownContenders = (story: Readonly<Record<string, unknown>>): Mistake[] => {
   const { contenders = 3, roles } = isRecord(story.workload) ? story.workload : {};
   if (typeof contenders !== 'number') return [];
-  const isUnknown = (name: string): boolean => isContenderName(name) && Number(name.slice(1)) > contenders;
-  const message = (name: string): string => `there is no contender ${name}: the workload has ${contenders}`;
-  const named = textsIn(story).flatMap(([path, text]): Mistake[] => {
-    const name = contenderIn(text);
-    const key = path.findLast((one) => typeof one === 'string') ?? '';
-    return name !== undefined && NAMING_CONTENDERS.includes(key) && isUnknown(name) ? [{ path, message: message(name) }] : [];
-  });
-  const withRole = entriesOf(roles).map(([name]) => String(name));
-  return [...withRole.filter(isUnknown).map((name) => ({ path: ['workload', 'roles', name], message: message(name) })), ...named];
+  const mistakeAt = (path: Mistake['path'], name: string | undefined): Mistake[] => {
+    if (name === undefined || !ASKER_NAME.test(name)) return [];
+    const [contender = '', number = '1'] = name.split('/');
+    if (Number(contender.slice(1)) > contenders)
+      return [{ path, message: `there is no contender ${contender}: the workload has ${contenders}` }];
+    const role = isRecord(roles) ? roles[contender] : undefined;
+    const askers = isRecord(role) && typeof role.askers === 'number' ? role.askers : 1;
+    return Number(number) > askers ? [{ path, message: `there is no asker ${name}: give ${contender} a role with askers: ${number}` }] : [];
+  };
+  const named = textsIn(story).flatMap(([path, text]) =>
+    NAMING_CONTENDERS.includes(path.findLast((one) => typeof one === 'string') ?? '') ? mistakeAt(path, contenderIn(text)) : [],
+  );
+  return [...entriesOf(roles).flatMap(([name]) => mistakeAt(['workload', 'roles', String(name)], String(name))), ...named];
 };
 
 /** Events that have no key. */

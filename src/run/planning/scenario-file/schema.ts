@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { CHECK_NAMES, OVERLAP_CLASSES } from '../../../model/expectation.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
 import { parseExpect } from '../../../model/parse-expect.ts';
-import { CONTENDER_NAME, LOCK_FEATURES, LOCK_KINDS, TRIGGER_EVENTS } from '../../../model/scenario.ts';
+import { ASKER_NAME, LOCK_FEATURES, LOCK_KINDS, MOST_ASKERS, TRIGGER_EVENTS } from '../../../model/scenario.ts';
 import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 
 const millis = z.number().nonnegative();
@@ -12,7 +12,7 @@ const range = z
   .refine(([least, most]) => least <= most, 'the first number is greater than the second')
   .describe('Minimum and maximum in milliseconds. Each duration is drawn from the seed.');
 const names = z.array(z.string());
-const contender = z.string().regex(CONTENDER_NAME, 'contenders are called c1, c2, …');
+const contender = z.string().regex(ASKER_NAME, 'contenders are called c1, c2, …');
 const contenders = z.array(contender);
 const setting = z.union([z.string(), z.number(), z.boolean()]);
 const lockOptions = z.record(z.string(), setting.transform(String));
@@ -45,6 +45,13 @@ const role = z.strictObject({
   attempts: z.number().int().positive().optional().describe('The number of attempts that it makes before the recovery.'),
   extend: extend.optional(),
   connects: z.literal('late').optional().describe('Its lock connects only when a step lets it in.'),
+  askers: z
+    .number()
+    .int()
+    .positive()
+    .max(MOST_ASKERS)
+    .optional()
+    .describe('How many of its threads or tasks ask for the lock. The second of c1 is called c1/2.'),
 });
 const workload = z.strictObject({
   contenders: z.number().int().positive().default(3).describe('How many processes compete for the lock. They are called c1, c2, …'),
@@ -110,7 +117,10 @@ const trigger = z
 const detain = z.strictObject({
   gate: z.literal('exit'),
   until: z
-    .union([z.enum(['another-exit', 'done']), z.string().regex(/^exit of c[1-9]\d*$/, 'expected another-exit, exit of c2, or done')])
+    .union([
+      z.enum(['another-exit', 'done']),
+      z.string().regex(/^exit of c[1-9]\d*(?:\/[2-9])?$/, 'expected another-exit, exit of c2, or done'),
+    ])
     .describe('Until another contender has left (another-exit), a certain one has (exit of c2), or this step is done.'),
   atMost: millis.describe('Milliseconds. Less than the lease, or the holder overruns it.'),
 });

@@ -1,0 +1,38 @@
+/** One asker of a contender's process, with its own lines and gates. The first has the contender's name, and the second is called `c1/2`. */
+import { HistoryWriter } from '../../history/writer.ts';
+import type { Cancellable } from '../../model/event.ts';
+import type { Lock } from '../../model/lock.ts';
+import type { Clock } from '../../model/time.ts';
+import { Gates } from './gates.ts';
+import type { Assignment } from './protocol.ts';
+import { Recorder } from './recorder.ts';
+
+export class Asker implements Disposable {
+  readonly name: string;
+  readonly recorder: Recorder;
+  readonly gates: Gates;
+  /** Set once it has connected. */
+  lock: Lock | undefined;
+  readonly #writer: HistoryWriter;
+  readonly #key: string;
+
+  /** `wrote` is called after each of its lines. */
+  constructor(name: string, { history, incarnation, waiting, key }: Assignment, clock: Clock, wrote: () => void) {
+    this.name = name;
+    this.#key = key;
+    this.#writer = new HistoryWriter({ file: history, writer: name, incarnation, clock });
+    this.recorder = new Recorder(this.#writer, clock, wrote);
+    this.gates = new Gates((line) => this.recorder.record(line));
+    if (waiting.includes(name)) this.gates.close('acquire');
+  }
+
+  /** @returns whether there was something to cancel */
+  cancel(operation: Cancellable | undefined): boolean {
+    return this.lock?.cancel?.(operation, (f) => this.recorder.record({ type: 'cancel', f, key: this.#key })) ?? false;
+  }
+
+  [Symbol.dispose](): void {
+    this.recorder[Symbol.dispose]();
+    this.#writer[Symbol.dispose]();
+  }
+}

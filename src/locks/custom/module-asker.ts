@@ -1,0 +1,65 @@
+/** Calls the functions of a module's lock for one asker. All askers of a process share that lock object. */
+import { messageOf } from '../../model/errors.ts';
+import type { OwnLock } from '../../model/lock-module.ts';
+import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
+import { parseFencingToken } from './fencing-token.ts';
+
+type Operation<Subject> = (subject: Subject, signal: AbortSignal) => unknown;
+
+export const takesSignal = (operation: Operation<never>): boolean => operation.length >= 2;
+
+/** A function that declares no signal gets none: its second parameter may be an optional one with another meaning. */
+const call = <Subject>(lock: OwnLock, operation: Operation<Subject>, subject: Subject, signal = new AbortController().signal): unknown =>
+  Reflect.apply(operation, lock, takesSignal(operation) ? [subject, signal] : [subject]);
+
+export class ModuleAsker implements AskerDriver {
+  readonly #lock: OwnLock;
+  readonly #key: string;
+  #grant: unknown;
+  readonly extend?: () => Promise<void>;
+  /** The first detail of a grant that cannot be honoured. */
+  unreadable: string | undefined;
+
+  constructor(lock: OwnLock, key: string) {
+    this.#lock = lock;
+    this.#key = key;
+    if (lock.extend)
+      this.extend = async () => {
+        const answer = await lock.extend?.(this.#grant);
+        // Many libraries return nothing on success. A script that compares the token answers 0.
+        if (answer === false || answer === 0) throw new Error(`extend returned ${answer}`);
+      };
+  }
+
+  /** A module is called: the contender decides when. */
+  async wantsLock(): Promise<void> {}
+
+  /** `acquire` returns nothing, or throws, where the lock is refused. */
+  async acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal> {
+    try {
+      this.#grant = await call(this.#lock, this.#lock.acquire, this.#key, cancel);
+    } catch (error) {
+      return { refused: messageOf(error) };
+    }
+    if (this.#grant === undefined || this.#grant === null || this.#grant === false) return { refused: '`acquire` returned no grant' };
+    const { token, fencing, validity, lost } = this.#lock.tell?.(this.#grant) ?? {};
+    const fencingToken = fencing === undefined ? undefined : parseFencingToken(String(fencing));
+    if (fencing !== undefined && fencingToken === undefined) this.unreadable ??= `fencing=${fencing}`;
+    return {
+      ...(token !== undefined && { token }),
+      ...(fencingToken !== undefined && { fencing: fencingToken }),
+      ...(validity !== undefined && { validity }),
+      ...(lost && { holder: { program: true, leaveSignal: lost, hasLeft: async () => false } }),
+    };
+  }
+
+  async release(cancel?: AbortSignal): Promise<void> {
+    const [lock, grant] = [this.#lock, this.#grant];
+    try {
+      await call(lock, lock.release, grant, cancel);
+    } catch (error) {
+      if (!cancel?.aborted || !takesSignal(lock.release)) throw error;
+      await call(lock, lock.release, grant);
+    }
+  }
+}

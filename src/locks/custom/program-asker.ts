@@ -1,0 +1,165 @@
+/** Drives one asker of a program: a thread or task that takes the lock in a loop. Most programs have only one. */
+import { EventEmitter, once } from 'node:events';
+import type { HolderStatus } from '../../model/lock.ts';
+import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError } from './driver.ts';
+import type { ProgramMessage } from './program-message.ts';
+
+/** What an asker needs from its program. */
+export interface AskersProgram {
+  send(line: string): void;
+  /** Undefined until the program's output has ended. */
+  endError(): EndedError | undefined;
+  hasExited(): boolean;
+}
+
+type QueuedMessage = Exclude<ProgramMessage, { readonly type: 'renewed' | 'unreleased' }>;
+
+export class ProgramAsker implements AskerDriver {
+  readonly #program: AskersProgram;
+  /** Messages that were not handled yet. */
+  readonly #messages: QueuedMessage[] = [];
+  /** Emits `change` for each message, and when the program ends. */
+  readonly #changes = new EventEmitter();
+  /** Its latest `try`. */
+  #request: Extract<ProgramMessage, { readonly type: 'try' }> | undefined;
+  /** It has printed `try`, and waits for a line. */
+  #waitsForGo = false;
+  #isAcquiring = false;
+  /** Aborted when the current hold may have ended. */
+  #hold: AbortController | undefined;
+  #onRenewal: (() => void) | undefined;
+  /** It has reported that its current release was cancelled, and has released again. */
+  #hasRepeatedRelease = false;
+
+  constructor(program: AskersProgram) {
+    this.#program = program;
+  }
+
+  /** It has printed `try` at least once. */
+  get asks(): boolean {
+    return this.#request !== undefined;
+  }
+
+  /** It is acquiring the lock, or has said `refused` and not been sent `go` since. */
+  get isAcquiring(): boolean {
+    return this.#isAcquiring;
+  }
+
+  get isInside(): boolean {
+    return this.#hold !== undefined || this.#messages.some(({ type }) => type === 'enter');
+  }
+
+  /** Its messages have `as=`. */
+  get isNamed(): boolean {
+    return this.#request?.asker !== undefined;
+  }
+
+  get isCancellable(): boolean {
+    return this.#request?.cancellable === true;
+  }
+
+  receive(message: ProgramMessage): void {
+    if (message.type === 'renewed') this.#onRenewal?.();
+    else if (message.type === 'unreleased') {
+      this.#hasRepeatedRelease = true;
+      this.#send('leave');
+    } else {
+      if (message.type === 'try') this.#request = message;
+      this.#messages.push(message);
+      this.wake();
+    }
+  }
+
+  /** Ends its hold and its wait for a message. */
+  wake(): void {
+    this.#hold?.abort();
+    this.#changes.emit('change');
+  }
+
+  /** Such as `go`, `leave 2` or `leave 2 cancel`. */
+  #send(word: 'go' | 'leave' | 'cancel', ...more: readonly string[]): void {
+    const asker = this.#request?.asker;
+    this.#program.send([word, ...(asker === undefined ? [] : [asker]), ...more].join(' '));
+  }
+
+  /** Lets it begin an operation, which `cancel` cancels. */
+  #begin(word: 'go' | 'leave', cancel: AbortSignal | undefined): void {
+    if (cancel?.aborted) this.#send(word, 'cancel');
+    else this.#send(word);
+    cancel?.addEventListener('abort', () => this.#send('cancel'), { once: true });
+  }
+
+  /** Waits for the next message, and leaves it in `#messages`. */
+  async #next(signal?: AbortSignal): Promise<QueuedMessage> {
+    while (this.#messages.length === 0) {
+      const ended = this.#program.endError();
+      if (ended) throw ended;
+      await once(this.#changes, 'change', { ...(signal && { signal }) });
+    }
+    return this.#messages[0] as QueuedMessage;
+  }
+
+  /** Drops `lost` messages about a hold that has ended. */
+  #dropLost(): void {
+    while (this.#messages[0]?.type === 'lost') this.#messages.shift();
+  }
+
+  async wantsLock(signal: AbortSignal): Promise<void> {
+    this.#dropLost();
+    if (this.#waitsForGo) return;
+    const message = await this.#next(signal).catch((error: unknown) => {
+      if (error instanceof EndedError) throw error;
+    });
+    if (message?.type !== 'try') return;
+    this.#messages.shift();
+    this.#waitsForGo = true;
+  }
+
+  async acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal> {
+    if (this.#waitsForGo) this.#begin('go', cancel);
+    this.#waitsForGo = false;
+    this.#isAcquiring = true;
+    this.#hold = undefined;
+    for (;;) {
+      const message = await this.#next();
+      if (message.type === 'try') {
+        this.#isAcquiring = false;
+        return { refused: 'it did not get the lock' };
+      }
+      this.#messages.shift();
+      if (message.type === 'lost') continue;
+      if (message.type !== 'enter') return { refused: message.reason };
+      this.#isAcquiring = false;
+      const { key: _, type: __, unreadable: ___, asker: ____, ...grant } = message;
+      return { ...grant, holder: this.#startHold() };
+    }
+  }
+
+  #startHold(): HolderStatus {
+    const hold = new AbortController();
+    this.#hold = hold;
+    if (this.#messages.length > 0 || this.#program.endError()) hold.abort();
+    return {
+      program: true,
+      leaveSignal: hold.signal,
+      onRenewal: (listener) => {
+        this.#onRenewal = listener;
+      },
+      hasLeft: async () => {
+        // Everything that the program has printed by now is read within two turns of the event loop.
+        for (let turn = 0; turn < 2; turn += 1) await new Promise((resolve) => setImmediate(resolve));
+        const hasMovedOn = this.#messages.some(({ type }) => type !== 'lost'); // after `lost` it waits for a line
+        return hasMovedOn || this.#program.hasExited();
+      },
+    };
+  }
+
+  async release(cancel?: AbortSignal): Promise<void> {
+    this.#dropLost();
+    this.#hold = undefined;
+    this.#hasRepeatedRelease = false;
+    this.#begin('leave', cancel);
+    await this.#next();
+    if (cancel?.aborted && !this.#hasRepeatedRelease) throw new Error('it was cancelled');
+  }
+}
