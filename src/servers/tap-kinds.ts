@@ -1,5 +1,12 @@
 /** The servers whose protocol the tap reads, or whose keys it watches. It is apart from `kinds.ts`, so that the tap's thread loads little. */
+import { etcdTap } from './kinds/etcd/tap.ts';
+import { zookeeperTap } from './kinds/zookeeper/tap.ts';
 import type { KindTaps } from './links/tap/tap-host.ts';
 
 /** By role. The tap counts bursts on all other servers. */
-export const KIND_TAPS: KindTaps = {};
+export const KIND_TAPS: KindTaps = {
+  member: etcdTap,
+  'lone-member': etcdTap,
+  voter: zookeeperTap,
+  'lone-voter': zookeeperTap,
+};

@@ -17,7 +17,7 @@ import {
   type ServerProcess,
 } from '../../server.ts';
 import { FourLetterConnection, SessionConnection } from './connection.ts';
-import { byNumber, folderOf } from './queue-order.ts';
+import { byNumber, isSequential, pathOfLock } from './queue-order.ts';
 
 /** The server's role, and the leader's epoch: the upper half of the id of its last transaction. */
 export interface ServerMode {
@@ -30,11 +30,6 @@ interface LockNode {
   readonly path: string;
   readonly session: string;
 }
-
-/** Custom locks have paths, our own locks have other keys. */
-const isPath = (key: string): boolean => key.startsWith('/');
-
-const isSequential = (path: string): boolean => /\d{10}$/.test(path);
 
 /** A sequential znode is an entry in the queue of its parent, which is the lock. Any other ephemeral znode is a lock itself. */
 const lockOf = (path: string): string => (isSequential(path) ? path.slice(0, path.lastIndexOf('/')) : path);
@@ -101,7 +96,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
 
   /** The holder: the first znode in the queue. */
   async #first(key: string): Promise<LockNode | undefined> {
-    const lock = isPath(key) ? key : folderOf(key);
+    const lock = pathOfLock(key);
     const inLine = (await this.#places()).filter(({ path }) => lockOf(path) === lock);
     return inLine.sort((one, other) => byNumber(one.path, other.path))[0];
   }

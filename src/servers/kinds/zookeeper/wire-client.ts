@@ -3,13 +3,14 @@ import { connect, type Socket } from 'node:net';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 
-const TYPES = { delete: 2, exists: 3, children: 8, sync: 9, ping: 11, create: 15, close: -11 } as const;
+const TYPES = { delete: 2, exists: 3, children: 8, sync: 9, ping: 11, create: 15, addWatch: 106, close: -11 } as const;
 type Operation = keyof typeof TYPES;
 
 /** Special request ids: replies to pings, and notifications. All other requests are numbered. */
 const PING = -2;
-const EVENT = -1;
+export const EVENT = -1;
 const PASSWORD = 16;
+const PERSISTENT_RECURSIVE = 1;
 
 /** Error codes. */
 export const NO_NODE = -101;
@@ -48,7 +49,7 @@ const sized = (content: Buffer): Buffer => Buffer.concat([int(content.length), c
 export const text = (value: string): Buffer => sized(Buffer.from(value));
 export const flag = (value: boolean): Buffer => Buffer.of(Number(value));
 
-/** Reads the fields of a reply, in order. */
+/** Reads the fields of a message, in order. */
 export class ZookeeperReply {
   readonly #bytes: Buffer;
   #at = 0;
@@ -64,7 +65,9 @@ export class ZookeeperReply {
 
   int = (): number => this.#take(4).readInt32BE();
   long = (): bigint => this.#take(8).readBigInt64BE();
-  buffer = (): Buffer => this.#take(this.int());
+  flag = (): boolean => this.#take(1).readUInt8() !== 0;
+  /** The length -1 stands for null. */
+  buffer = (): Buffer => this.#take(Math.max(0, this.int()));
   text = (): string => this.buffer().toString();
 }
 
@@ -104,6 +107,7 @@ export class ZookeeperConnection {
   readonly #watches = new Map<string, () => void>();
   readonly #ended = new AbortController();
   #requests = 0;
+  #onEvent: ((type: number, path: string) => void) | undefined;
 
   private constructor(socket: Socket, session: Session, seen: bigint) {
     this.#socket = socket;
@@ -156,7 +160,8 @@ export class ZookeeperConnection {
   #handle(answer: ZookeeperReply): void {
     const [number, seen, code] = [answer.int(), answer.long(), answer.int()];
     if (number === EVENT) {
-      const [, , path] = [answer.int(), answer.int(), answer.text()];
+      const [type, , path] = [answer.int(), answer.int(), answer.text()];
+      this.#onEvent?.(type, path);
       this.#watches.get(path)?.();
       return;
     }
@@ -169,13 +174,18 @@ export class ZookeeperConnection {
 
   /** Has no deadline. @throws ZookeeperRefusal, or an error if the connection has ended */
   ask(operation: Operation, ...body: readonly Buffer[]): Promise<ZookeeperReply> {
+    return new Promise((resolve, reject) => this.send(operation, body, { resolve, reject }));
+  }
+
+  /** As `ask`, but `pending` is called before any later notification is handled. */
+  send(operation: Operation, body: readonly Buffer[], pending: PendingRequest): void {
     this.#requests += 1;
     const number = operation === 'ping' ? PING : this.#requests;
-    return new Promise((resolve, reject) => {
-      if (this.ended.aborted) return reject(new Error('the connection has ended'));
-      this.#pending.set(number, { resolve, reject });
+    if (this.ended.aborted) pending.reject(new Error('the connection has ended'));
+    else {
+      this.#pending.set(number, pending);
       this.#socket.write(sized(Buffer.concat([int(number), int(TYPES[operation]), ...body])));
-    });
+    }
   }
 
   /** Resolves when the node is deleted, or the connection ends. */
@@ -186,6 +196,12 @@ export class ZookeeperConnection {
       () => {},
     );
     this.#watches.delete(path);
+  }
+
+  /** Reports every change of a znode until the connection ends. @throws as `ask` does */
+  async watchAll(onEvent: (type: number, path: string) => void): Promise<void> {
+    this.#onEvent = onEvent;
+    await this.ask('addWatch', text('/'), int(PERSISTENT_RECURSIVE));
   }
 
   /** Closes this connection. The session stays until it times out. */

@@ -1,0 +1,84 @@
+/** One gRPC stream, or one request to etcd's gateway: it describes the requests, and pairs the replies with them. */
+import type { Topic } from '../../../model/conversation.ts';
+import type { SentRequest } from '../../links/tap/attribution.ts';
+import type { LockKeys } from '../../links/tap/lock-keys.ts';
+import type { Reply, Request } from '../../links/tap/protocol.ts';
+import { type Call, callOf, covers } from './calls.ts';
+import type { Fields } from './fields.ts';
+import type { EtcdWrites, Outcome } from './writes.ts';
+
+const STATUS_NAMES = [
+  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound', 'AlreadyExists', 'PermissionDenied'],
+  ...['ResourceExhausted', 'FailedPrecondition', 'Aborted', 'OutOfRange', 'Unimplemented', 'Internal', 'Unavailable', 'DataLoss'],
+  'Unauthenticated',
+];
+
+interface Pending {
+  readonly call: Call;
+  readonly request: Request;
+  readonly settle: (outcome: Outcome) => void;
+}
+
+const topicOf = ({ name, lease, ranges = [] }: Call, keys: LockKeys): Topic => {
+  if (name === 'LeaseKeepAlive') return 'heartbeat';
+  const isAboutLock = ranges.some((range) => keys.concerns(range.key) || keys.exact.some((key) => covers(range, key)));
+  return isAboutLock || lease !== undefined ? 'lock' : 'other';
+};
+
+/** On a watch's stream, events come between the replies. */
+const answers = ({ name }: Call, reply: () => Fields): boolean => {
+  if (name === 'Watch') return reply().integer('created', 3) !== 0n;
+  return name !== 'WatchCancel' || reply().integer('canceled', 4) !== 0n;
+};
+
+export class Exchange {
+  readonly #path: string;
+  readonly #keys: LockKeys;
+  readonly #writes: EtcdWrites;
+  readonly #pending: Pending[] = [];
+  #last: Call | undefined;
+
+  constructor(path: string, keys: LockKeys, writes: EtcdWrites) {
+    this.#path = path;
+    this.#keys = keys;
+    this.#writes = writes;
+  }
+
+  request(fields: () => Fields, sent: SentRequest): Request {
+    const call = callOf(this.#path, fields);
+    const { name, detail, variant, listens } = call;
+    const topic = topicOf(call, this.#keys);
+    const [text, shape] = topic === 'other' ? [name, name] : [`${name} ${detail}`.trim(), `${name} ${variant ?? ''}`.trim()];
+    const request: Request = { id: sent.id, topic, text, shape, ...(topic === 'lock' && listens && { listens }) };
+    if (name !== 'WatchProgress') this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
+    this.#last = call;
+    return request;
+  }
+
+  reply(fields: () => Fields): Reply {
+    const index = this.#pending.findIndex(({ call }) => answers(call, fields));
+    const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
+    if (!pending) return { text: this.#last?.name.startsWith('Watch') ? this.#last.replyText(fields()) : 'message' };
+    const { call, request, settle } = pending;
+    if (call.ranges === undefined && call.lease === undefined) return { request: request.id, text: 'OK' };
+    const reply = fields();
+    settle(reply);
+    return { request: request.id, text: request.topic === 'other' ? 'OK' : call.replyText(reply) };
+  }
+
+  /** The server ends the exchange with an error. Its message may quote a request, so only etcd's fixed ones are kept. */
+  failure(code: number, message: string): Reply {
+    const [first] = this.#pending;
+    this.#end(code);
+    const text = /^etcdserver: ([\w ,-]+)$/.exec(message)?.[1] ?? STATUS_NAMES[code] ?? `status ${code}`;
+    return { ...(first && { request: first.request.id }), text, error: true };
+  }
+
+  abandon(): void {
+    this.#end('abandoned');
+  }
+
+  #end(outcome: Outcome): void {
+    for (const { settle } of this.#pending.splice(0)) settle(outcome);
+  }
+}

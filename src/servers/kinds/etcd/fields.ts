@@ -1,0 +1,59 @@
+/** Reads a message of etcd's API, whether it came as Protocol Buffers over gRPC or as JSON through the gateway. */
+import { fromBase64 } from '../../../model/base64.ts';
+
+/** Each field is given by its name and its number. A missing field has its default: empty, 0 or false. */
+export interface Fields {
+  /** A field of type `bytes`. */
+  text(name: string, number: number): string;
+  /** An integer or a boolean. */
+  integer(name: string, number: number): bigint;
+  /** A repeated message. A single one is a list of one at most. */
+  messages(name: string, number: number): readonly Fields[];
+}
+
+const [VARINT, FIXED_64, SIZED, FIXED_32] = [0, 1, 2, 5];
+
+/** @throws RangeError if the message is malformed */
+export const protobufFields = (bytes: Buffer): Fields => {
+  let at = 0;
+  const varint = (): bigint => {
+    let value = 0n;
+    for (let shift = 0n; shift < 70n; shift += 7n) {
+      const byte = bytes.readUInt8(at++);
+      value |= BigInt(byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+    throw new RangeError('a varint is too long');
+  };
+  const integers = new Map<number, bigint>();
+  const sized: (readonly [number, Buffer])[] = [];
+  while (at < bytes.length) {
+    const tag = Number(varint());
+    const [number, type] = [tag >>> 3, tag & 7];
+    if (type === VARINT) integers.set(number, BigInt.asIntN(64, varint()));
+    else if (type === SIZED) {
+      const length = Number(varint());
+      sized.push([number, bytes.subarray(at, at + length)]);
+      at += length;
+    } else if (type === FIXED_64 || type === FIXED_32) at += type === FIXED_64 ? 8 : 4;
+    else throw new RangeError(`wire type ${type} is unknown`);
+  }
+  return {
+    text: (_, number) => sized.findLast(([own]) => own === number)?.[1].toString() ?? '',
+    integer: (_, number) => integers.get(number) ?? 0n,
+    messages: (_, number) => sized.filter(([own]) => own === number).map(([, inner]) => protobufFields(inner)),
+  };
+};
+
+const inCamelCase = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+
+/** The gateway accepts both `range_end` and `rangeEnd`. `integer` throws a SyntaxError for other text than a number. */
+export const jsonFields = (message: unknown): Fields => {
+  const object = (message ?? {}) as Readonly<Record<string, unknown>>;
+  const field = (name: string): unknown => object[name] ?? object[inCamelCase(name)];
+  return {
+    text: (name) => fromBase64(String(field(name) ?? '')),
+    integer: (name) => BigInt((field(name) ?? 0) as string | number | boolean),
+    messages: (name) => [field(name) ?? []].flat().map(jsonFields),
+  };
+};

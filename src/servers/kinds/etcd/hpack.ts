@@ -1,0 +1,90 @@
+/** Decodes the header blocks of one direction of an HTTP/2 connection, as far as gRPC's method and status need it (RFC 7541). */
+
+/** The Huffman code of appendix B is canonical, so the symbols of each length define it. Longer codes are not printable. */
+const SYMBOLS: Readonly<Record<number, string>> = {
+  5: '012aceiost',
+  6: ' %-./3456789=A_bdfghlmnpru',
+  7: ':BCDEFGHIJKLMNOPQRSTUVWYjkqvwxyz',
+  8: '&*,;XZ',
+  10: '!"()?',
+  11: "'+|",
+  12: '#>',
+  13: '\0$@[]~',
+  14: '^}',
+  15: '<`{',
+  19: '\\',
+};
+const LONGEST = 19;
+
+/** Stops at the first symbol that is not printable. */
+const fromHuffman = (bytes: Buffer): string => {
+  let text = '';
+  // `rank` is the position of the bits so far among the codes of their length.
+  let [rank, length] = [0, 0];
+  for (let bit = 0; bit < bytes.length * 8 && length < LONGEST; bit++) {
+    rank = rank * 2 + ((bytes.readUInt8(bit >> 3) >> (7 - (bit & 7))) & 1);
+    length += 1;
+    const symbols = SYMBOLS[length] ?? '';
+    if (rank < symbols.length) {
+      text += symbols[rank];
+      [rank, length] = [0, 0];
+    } else rank -= symbols.length;
+  }
+  return text;
+};
+
+type Header = readonly [name: string, value: string];
+
+const STATIC_SIZE = 61;
+const STATIC: Readonly<Record<number, Header>> = { 4: [':path', '/'], 5: [':path', '/index.html'] };
+/** An encoder never refers to an entry that it has evicted, so keeping too many is harmless. This many fill a table of 64 KiB. */
+const MOST_ENTRIES = 2_048;
+
+export class HeaderDecoder {
+  /** The newest first. */
+  readonly #table: Header[] = [];
+
+  #entry(index: number): Header {
+    const entry = index <= STATIC_SIZE ? (STATIC[index] ?? ['', '']) : this.#table[index - STATIC_SIZE - 1];
+    if (!entry) throw new RangeError(`HPACK has no entry ${index}`);
+    return entry;
+  }
+
+  /** Of the static table's names, only `:path` is known. @throws RangeError if the block is malformed */
+  decode(block: Buffer): ReadonlyMap<string, string> {
+    let at = 0;
+    const integer = (bits: number): number => {
+      const most = (1 << bits) - 1;
+      let value = block.readUInt8(at++) & most;
+      for (let more = value === most, weight = 1; more; weight *= 128) {
+        const byte = block.readUInt8(at++);
+        value += (byte & 127) * weight;
+        more = byte > 127;
+      }
+      return value;
+    };
+    const string = (): string => {
+      const isCoded = block.readUInt8(at) > 127;
+      const length = integer(7);
+      const bytes = block.subarray(at, at + length);
+      at += length;
+      return isCoded ? fromHuffman(bytes) : bytes.toString('latin1');
+    };
+    const literal = (bits: number): Header => {
+      const index = integer(bits);
+      return [index === 0 ? string() : this.#entry(index)[0], string()];
+    };
+    const headers: Header[] = [];
+    while (at < block.length) {
+      const first = block.readUInt8(at);
+      if (first >= 0x80) headers.push(this.#entry(integer(7)));
+      else if (first >= 0x40) {
+        const header = literal(6);
+        headers.push(header);
+        if (this.#table.unshift(header) > MOST_ENTRIES) this.#table.pop();
+      } else if (first >= 0x20) integer(5);
+      else headers.push(literal(4));
+    }
+    return new Map(headers);
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * Watches the keys on all members of etcd at once, and takes each revision from the member that is first to report it. So a member that is
+ * dead, paused or cut off leaves no gap. The watch is off while no member has its stream open.
+ */
+import type { IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { fromBase64, toBase64 } from '../../../model/base64.ts';
+import type { ChangeKind } from '../../../model/conversation.ts';
+import { abortedAfter, pause } from '../../../model/deadline.ts';
+import { sendRequest } from '../../../model/http.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { Address } from '../../../model/topology.ts';
+import type { Finding } from '../../links/tap/attribution.ts';
+import { type LockPlace, lockPlaceOf } from '../../links/tap/lock-place.ts';
+import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
+import { inHex } from './calls.ts';
+import type { EtcdWrites } from './writes.ts';
+
+const AGAIN: Millis = 200;
+const CATCH_UP_STEP: Millis = 5;
+const LIST_LIMIT: Millis = 1_000;
+const EVERY_KEY = { key: toBase64('\0'), range_end: toBase64('\0') };
+
+interface KeyValue {
+  readonly key: string;
+  readonly value?: string;
+  readonly lease?: string;
+  readonly mod_revision: string;
+}
+
+interface Listing {
+  readonly header: { readonly revision: string };
+  readonly kvs?: readonly KeyValue[];
+}
+
+interface WatchMessage {
+  readonly result?: {
+    readonly canceled?: true;
+    readonly events?: readonly { readonly type?: 'DELETE'; readonly kv: KeyValue }[];
+  };
+}
+
+const leaseOf = ({ lease = '0' }: KeyValue): bigint => BigInt(lease);
+
+const messagesOf = async function* (response: IncomingMessage): AsyncGenerator<WatchMessage> {
+  let rest = '';
+  for await (const chunk of response.setEncoding('utf8')) {
+    const lines = (rest + chunk).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) yield JSON.parse(line);
+  }
+};
+
+export class EtcdWatch implements KeyWatch {
+  readonly attached: Promise<void>;
+  readonly #context: KindContext;
+  readonly #writes: EtcdWrites;
+  readonly #closed = new AbortController();
+  readonly #entries = new Map<string, KeyValue>();
+  /** The last revision that was reported. Undefined while the watch is off. */
+  #revision: bigint | undefined;
+  /** The members whose stream is open, or is being opened. */
+  #streams = 0;
+
+  constructor(context: KindContext, writes: EtcdWrites) {
+    this.#context = context;
+    this.#writes = writes;
+    const members = context.servers.flatMap(({ admin }) => admin ?? []);
+    const attempts = members.map((member) => new Promise<void>((resolve) => void this.#keepAttached(member, resolve)));
+    this.attached = Promise.all(attempts).then(() => {});
+  }
+
+  async #keepAttached({ host, port }: Address, onAttempt: () => void): Promise<void> {
+    const { signal } = this.#closed;
+    while (!signal.aborted) {
+      await this.#watch(`http://${host}:${port}/v3`, onAttempt).catch(() => {}); // the history shows a gap
+      onAttempt();
+      await pause(AGAIN, signal).catch(() => {});
+    }
+  }
+
+  /** The read is linearizable, so a member that is behind gives no listing. */
+  async #list(url: string): Promise<Listing> {
+    const body = { ...EVERY_KEY, sort_target: 'CREATE', sort_order: 'ASCEND' };
+    const response = await sendRequest(`${url}/kv/range`, { method: 'POST', body, signal: abortedAfter(LIST_LIMIT, this.#closed.signal) });
+    const listing = (await json(response)) as Listing;
+    if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
+    return listing;
+  }
+
+  async #watch(url: string, onAttached: () => void): Promise<void> {
+    const listing = await this.#list(url);
+    const body = { create_request: { ...EVERY_KEY, start_revision: String((this.#revision ?? this.#begin(listing)) + 1n) } };
+    this.#streams += 1;
+    try {
+      const response = await sendRequest(`${url}/watch`, { method: 'POST', body, signal: this.#closed.signal });
+      for await (const { result } of messagesOf(response)) {
+        if (!result || result.canceled) return;
+        onAttached();
+        const reported = this.#revision ?? 0n;
+        for (const { type, kv } of result.events ?? []) if (BigInt(kv.mod_revision) > reported) this.#onEvent(kv, type === 'DELETE');
+      }
+    } finally {
+      this.#streams -= 1;
+      if (this.#streams === 0) this.#end();
+    }
+  }
+
+  #begin({ header, kvs = [] }: Listing): bigint {
+    this.#context.write({ type: 'watch', state: 'on' });
+    for (const entry of kvs) {
+      this.#entries.set(entry.key, entry);
+      this.#write(entry, 'created', {});
+    }
+    this.#revision = BigInt(header.revision);
+    return this.#revision;
+  }
+
+  #end(): void {
+    this.#writes.attribution.flush();
+    this.#entries.clear();
+    this.#revision = undefined;
+    this.#context.write({ type: 'watch', state: 'off' });
+  }
+
+  #placeOf(entry: KeyValue): LockPlace | undefined {
+    const key = fromBase64(entry.key);
+    const isQueued = entry.lease !== undefined && [entry.lease, inHex(leaseOf(entry))].some((lease) => key.endsWith(`/${lease}`));
+    return lockPlaceOf(this.#context.keys, key, isQueued);
+  }
+
+  #onEvent(event: KeyValue, isRemoval: boolean): void {
+    const revision = BigInt(event.mod_revision);
+    const before = this.#entries.get(event.key);
+    const entry = isRemoval ? before : event;
+    this.#revision = revision;
+    if (isRemoval) this.#entries.delete(event.key);
+    else this.#entries.set(event.key, event);
+    if (!entry || !this.#placeOf(entry)) return;
+    const [key, lease] = [fromBase64(event.key), leaseOf(entry)];
+    const mayBeExpiry = (at: Millis): boolean => isRemoval && this.#writes.mayHaveExpired(lease, at);
+    const change = { subject: `${isRemoval} ${key}`, after: revision - 1n, key, isRemoval, revision, lease, mayBeExpiry };
+    this.#writes.attribution.report(change, ({ author, isUnprompted }) => {
+      const isSame = before?.value === entry.value && before?.lease === entry.lease;
+      const put = before ? (isSame ? 'renewed' : 'overwritten') : 'created';
+      const removal = isUnprompted && lease !== 0n ? 'expired' : 'deleted';
+      this.#write(entry, isRemoval ? removal : put, author);
+    });
+  }
+
+  #write(entry: KeyValue, what: ChangeKind, author: Finding<never>['author']): void {
+    const place = this.#placeOf(entry);
+    if (!place) return;
+    const exists = what !== 'deleted' && what !== 'expired';
+    // etcd's own lock service stores no value, so the lease identifies the owner.
+    const value = exists && this.#context.keys.showsValueOf(place.key) ? fromBase64(entry.value ?? '') || entry.lease : undefined;
+    const ttl = exists ? this.#writes.ttlOf(leaseOf(entry)) : undefined;
+    const lifetime = { ...(ttl !== undefined && { ttl }), ...(entry.lease !== undefined && { ephemeral: true as const }) };
+    this.#context.write({ type: 'change', ...place, what, ...author, ...(value !== undefined && { value }), ...lifetime });
+  }
+
+  async caughtUp(): Promise<void> {
+    const members = this.#context.servers.flatMap(({ admin }) => admin ?? []);
+    const { header } = await Promise.any(members.map(({ host, port }) => this.#list(`http://${host}:${port}/v3`)));
+    while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) await pause(CATCH_UP_STEP, this.#closed.signal);
+    this.#writes.attribution.flush();
+  }
+
+  close(): void {
+    this.#closed.abort();
+  }
+}

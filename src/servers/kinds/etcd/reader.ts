@@ -1,0 +1,102 @@
+/** Reads one client's connection to etcd, which serves gRPC and its JSON gateway on the same port. */
+import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
+import type { LockKeys } from '../../links/tap/lock-keys.ts';
+import type { Ending, MessageReader } from '../../links/tap/observed-protocol.ts';
+import type { Reply } from '../../links/tap/protocol.ts';
+import { Exchange } from './exchange.ts';
+import { jsonFields, protobufFields } from './fields.ts';
+import { type GrpcEvent, GrpcFrames, PREFACE } from './grpc-frames.ts';
+import type { EtcdWrites } from './writes.ts';
+
+type OpenExchange = (path: string) => Exchange;
+
+const UNKNOWN = 2;
+
+const described = <Raw, Message>(endings: readonly Ending<Raw>[], describe: (raw: Raw) => Message | undefined): Ending<Message>[] =>
+  endings.flatMap(({ end, message: raw }) => {
+    const message = describe(raw);
+    return message ? [{ end, message }] : [];
+  });
+
+const grpcReader = (open: OpenExchange): MessageReader => {
+  const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
+  const streams = new Map<number, Exchange>();
+  const close = (stream: number): undefined => {
+    streams.get(stream)?.abandon();
+    streams.delete(stream);
+  };
+  const replyIn = (event: GrpcEvent): Reply | undefined => {
+    const exchange = streams.get(event.stream);
+    if (event.type === 'message') return exchange?.reply(() => protobufFields(event.bytes));
+    if (event.type === 'reset') return close(event.stream);
+    const status = event.headers.get('grpc-status');
+    if (status === undefined) return undefined;
+    streams.delete(event.stream);
+    return status === '0' ? undefined : exchange?.failure(Number(status), event.headers.get('grpc-message') ?? '');
+  };
+  return {
+    requestsIn: (chunk, newRequest) =>
+      described(frames.client.read(chunk), (event) => {
+        if (event.type === 'message') return streams.get(event.stream)?.request(() => protobufFields(event.bytes), newRequest());
+        if (event.type === 'reset') return close(event.stream);
+        const path = event.headers.get(':path');
+        if (path !== undefined) streams.set(event.stream, open(path));
+        return undefined;
+      }),
+    repliesIn: (chunk) => described(frames.server.read(chunk), replyIn),
+    onClosed: () => [...streams.keys()].forEach(close),
+  };
+};
+
+/** The messages of a stream are wrapped in `result` or `error`. */
+interface GatewayBody {
+  readonly result?: unknown;
+  readonly error?: string | { readonly code?: number; readonly grpc_code?: number; readonly message?: string };
+  readonly code?: number;
+  readonly message?: string;
+}
+
+const gatewayReader = (open: OpenExchange): MessageReader => {
+  const messages = { client: new HttpMessages(), server: new HttpMessages() };
+  const unanswered: Exchange[] = [];
+  let asking: Exchange | undefined;
+  let answering: Exchange | undefined;
+  return {
+    requestsIn: (chunk, newRequest) =>
+      described(messages.client.read(chunk), ({ start: [, path], body, continues }) => {
+        if (!continues) {
+          asking = open(path);
+          unanswered.push(asking);
+        }
+        return asking?.request(() => jsonFields(JSON.parse(body)), newRequest());
+      }),
+    repliesIn: (chunk) =>
+      described(messages.server.read(chunk), ({ start: [, status], body, continues }) => {
+        if (!continues) answering = unanswered.shift();
+        const json = (jsonIn(body) ?? {}) as GatewayBody;
+        if (status === '200' && json.error === undefined) return answering?.reply(() => jsonFields(json.result ?? json));
+        const error = typeof json.error === 'object' ? { code: json.error.grpc_code, ...json.error } : json;
+        return answering?.failure(error.code ?? UNKNOWN, error.message ?? '');
+      }),
+    onClosed() {
+      for (const exchange of [answering, ...unanswered]) exchange?.abandon();
+    },
+  };
+};
+
+export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader => {
+  const open: OpenExchange = (path) => new Exchange(path, keys, writes);
+  const [grpc, gateway] = [grpcReader(open), gatewayReader(open)];
+  /** The client's first two bytes tell `PRI` from `POST` and `PUT`. */
+  let first = '';
+  const chosen = (): MessageReader => (PREFACE.startsWith(first) ? grpc : gateway);
+  return {
+    requestsIn(chunk, newRequest) {
+      first += chunk.toString('latin1', 0, 2 - first.length);
+      if (first === 'P') gateway.requestsIn(chunk, newRequest);
+      return chosen().requestsIn(chunk, newRequest);
+    },
+    repliesIn: (chunk) => chosen().repliesIn(chunk),
+    onClosed: () => chosen().onClosed?.(),
+  };
+};

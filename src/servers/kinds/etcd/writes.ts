@@ -1,0 +1,105 @@
+/** Follows the contenders' writes and leases on etcd, so that each change that the watch reports gets its author. */
+import type { Millis } from '../../../model/time.ts';
+import { Attribution, type Involvement, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
+import { type Call, covers, type Write } from './calls.ts';
+import type { Fields } from './fields.ts';
+
+export interface EtcdChange extends ReportedChange {
+  readonly key: string;
+  readonly isRemoval: boolean;
+  readonly revision: bigint;
+  /** The key's lease after a put, or before a removal. 0 without one. */
+  readonly lease: bigint;
+}
+
+/** A reply, the status code of an error, or the end of a call that the client has given up. */
+export type Outcome = Fields | number | 'abandoned';
+
+/** gRPC's codes for a request that was not applied, such as NotFound for a lease that is gone. After others it may have been. */
+const REFUSALS = [3, 5, 7, 9, 11, 16];
+const SECOND: Millis = 1_000;
+const MOST_LEASES = 10_000;
+
+interface Lease {
+  readonly ttl: Millis | undefined;
+  /** It has not expired before this time. */
+  readonly lastsUntil: Millis;
+}
+
+class EtcdSuspect implements Suspect<EtcdChange> {
+  readonly request: SentRequest;
+  readonly #call: Call;
+  position: bigint | undefined;
+  reply: Fields | undefined;
+  isAbandoned = false;
+
+  constructor(call: Call, request: SentRequest) {
+    this.#call = call;
+    this.request = request;
+  }
+
+  involvement(change: EtcdChange): Involvement {
+    if (this.#call.name === 'LeaseRevoke') return change.isRemoval && change.lease === this.#call.lease ? 'may' : 'did-not';
+    const all = (this.#call.writes ?? []).filter((write) => covers(write, change.key)).map((write) => this.#through(write, change));
+    return all.find((one) => one === 'did') ?? all.find((one) => one === 'may') ?? 'did-not';
+  }
+
+  #through(write: Write, { isRemoval, revision, lease }: EtcdChange): Involvement {
+    if (write.kind === 'enqueue') return !isRemoval || this.isAbandoned ? 'may' : 'did-not';
+    if (isRemoval !== (write.kind === 'delete') || (write.kind === 'put' && (write.lease ?? lease) !== lease)) return 'did-not';
+    if (!this.reply) return 'may';
+    if (this.position !== revision) return 'did-not';
+    // A request that writes nothing is answered with the revision of another's change.
+    if (!write.isDoneBy) return 'may';
+    return write.isDoneBy(this.reply) ? 'did' : 'did-not';
+  }
+}
+
+export class EtcdWrites {
+  readonly attribution = new Attribution<EtcdChange>();
+  readonly #leases = new Map<bigint, Lease>();
+
+  /** The time to live with which the lease was granted. */
+  ttlOf(lease: bigint): Millis | undefined {
+    return this.#leases.get(lease)?.ttl;
+  }
+
+  mayHaveExpired(lease: bigint, at: Millis): boolean {
+    return lease !== 0n && at >= (this.#leases.get(lease)?.lastsUntil ?? at);
+  }
+
+  /** @returns the function to call with the request's outcome */
+  follow(call: Call, request: SentRequest): (outcome: Outcome) => void {
+    const suspect = new EtcdSuspect(call, request);
+    const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
+    if (mayWrite) this.attribution.add(suspect);
+    return (outcome) => {
+      if (typeof outcome === 'object') this.#noteLease(call, request, outcome);
+      if (!mayWrite) return;
+      if (typeof outcome === 'object') {
+        suspect.reply = outcome;
+        suspect.position = outcome.messages('header', 1)[0]?.integer('revision', 3) || undefined;
+      } else suspect.isAbandoned = true;
+      const isRefused = typeof outcome === 'number' && REFUSALS.includes(outcome) && call.writes?.[0]?.kind !== 'enqueue';
+      if (isRefused) this.attribution.clear(suspect);
+      else this.attribution.review();
+    };
+  }
+
+  #noteLease({ name, lease }: Call, { passedAt }: SentRequest, reply: Fields): void {
+    if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
+    // etcd refuses to revoke a lease that has expired.
+    if (name === 'LeaseRevoke') this.#remember(lease, { ttl: this.ttlOf(lease), lastsUntil: Number.POSITIVE_INFINITY });
+    else {
+      const ttl = SECOND * Number(reply.integer('TTL', 3));
+      if (ttl > 0) this.#remember(reply.integer('ID', 2), { ttl, lastsUntil: passedAt + ttl });
+    }
+  }
+
+  #remember(id: bigint, lease: Lease): void {
+    this.#leases.delete(id);
+    this.#leases.set(id, lease);
+    const [oldest = id] = this.#leases.keys();
+    if (this.#leases.size > MOST_LEASES) this.#leases.delete(oldest);
+  }
+}

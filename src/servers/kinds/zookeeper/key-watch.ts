@@ -1,0 +1,84 @@
+/**
+ * Keeps a persistent recursive watch on ZooKeeper's leader. A follower may fall behind without notice, whereas nothing changes without the
+ * leader until another is elected, which takes longer than it takes to miss a ping.
+ */
+import { abortedAfter, pause, within } from '../../../model/deadline.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { Address } from '../../../model/topology.ts';
+import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
+import { ZookeeperServer } from './server.ts';
+import { text, ZookeeperConnection } from './wire-client.ts';
+import type { ZookeeperWrites } from './writes.ts';
+import { ZnodeChanges } from './znode-changes.ts';
+
+const AGAIN: Millis = 200;
+const PING_EVERY: Millis = 250;
+/** Below `syncLimit` in docker-compose.yml, after which the followers elect another leader. */
+const PING_LIMIT: Millis = 1_500;
+const ATTACH_LIMIT: Millis = 4_000;
+/** The session outlasts a pause of a lone server. It owns nothing. */
+const SESSION: Millis = 3_600_000;
+
+export class ZookeeperWatch implements KeyWatch {
+  readonly attached: Promise<void>;
+  readonly #context: KindContext;
+  readonly #writes: ZookeeperWrites;
+  readonly #closed = new AbortController();
+  #connection: ZookeeperConnection | undefined;
+
+  constructor(context: KindContext, writes: ZookeeperWrites) {
+    this.#context = context;
+    this.#writes = writes;
+    this.attached = new Promise((resolve) => void this.#keepAttached(resolve));
+  }
+
+  async #keepAttached(onAttempt: () => void): Promise<void> {
+    const { signal } = this.#closed;
+    while (!signal.aborted) {
+      await this.#watch(onAttempt).catch(() => {}); // the history shows the gap
+      onAttempt();
+      await pause(AGAIN, signal).catch(() => {});
+    }
+  }
+
+  #leader(): Promise<Address> {
+    const leading = this.#context.servers.map(async ({ name, admin }) => {
+      const { mode = 'follower' } = (admin && (await new ZookeeperServer(name, admin).mode())) ?? {};
+      if (!admin || mode === 'follower') throw new Error(`${name} does not lead`);
+      return admin;
+    });
+    return Promise.any(leading);
+  }
+
+  /** Rejects when the leader is lost, or the watch is closed. */
+  async #watch(onAttached: () => void): Promise<void> {
+    const { signal } = this.#closed;
+    const leader = await this.#leader();
+    signal.throwIfAborted();
+    const connection = await ZookeeperConnection.open(leader, { timeout: SESSION, seen: 0n }, abortedAfter(ATTACH_LIMIT, signal));
+    const changes = new ZnodeChanges(connection, this.#context, this.#writes);
+    this.#connection = connection;
+    try {
+      await within(ATTACH_LIMIT, 'the watch', changes.begin(), signal);
+      onAttached();
+      for (;;) {
+        await pause(PING_EVERY, connection.ended);
+        const pong = connection.ask('ping');
+        await (this.#context.servers.length > 1 ? within(PING_LIMIT, 'the leader', pong) : pong);
+      }
+    } finally {
+      connection.end();
+      changes.end();
+    }
+  }
+
+  async caughtUp(): Promise<void> {
+    await this.#connection?.ask('sync', text('/')).catch(() => {});
+    this.#writes.attribution.flush();
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#connection?.end();
+  }
+}

@@ -1,0 +1,127 @@
+/** Reads one client's connection to ZooKeeper: its handshake, and then requests, replies and notifications. */
+import type { Topic } from '../../../model/conversation.ts';
+import type { SentRequest } from '../../links/tap/attribution.ts';
+import type { LockKeys } from '../../links/tap/lock-keys.ts';
+import type { Ending, MessageReader } from '../../links/tap/observed-protocol.ts';
+import type { Reply, Request } from '../../links/tap/protocol.ts';
+import { EVENTS, errorName, requestIn, resultIn, type ZookeeperRequest, type ZookeeperResult } from './requests.ts';
+import { EVENT, ZookeeperReply } from './wire-client.ts';
+import type { ClientSession, ZookeeperWrites } from './writes.ts';
+import { placeOf } from './znode-place.ts';
+
+const LENGTH = 4;
+/** Far above the server's own limit, and below the number that any four letters make. */
+const LONGEST_FRAME = 16 << 20;
+
+/** Splits one direction into frames, each of which begins with its length. */
+class Frames {
+  #rest: Buffer = Buffer.alloc(0);
+
+  read(chunk: Buffer): Ending<ZookeeperReply>[] {
+    const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
+    const found: Ending<ZookeeperReply>[] = [];
+    let at = 0;
+    while (at + LENGTH <= bytes.length) {
+      const length = bytes.readUInt32BE(at);
+      if (length > LONGEST_FRAME) throw new RangeError('a frame is too long');
+      const end = at + LENGTH + length;
+      if (end > bytes.length) break;
+      found.push({ end: end - this.#rest.length, message: new ZookeeperReply(bytes.subarray(at + LENGTH, end)) });
+      at = end;
+    }
+    this.#rest = bytes.subarray(at);
+    return found;
+  }
+}
+
+interface Pending {
+  readonly number: number;
+  readonly parsed: ZookeeperRequest;
+  readonly request: Request;
+  readonly onReply: (zxid: bigint, result: ZookeeperResult) => void;
+}
+
+const resultText = ({ created, children }: ZookeeperResult): string =>
+  children === undefined ? created.filter(Boolean).join(', ') || 'OK' : children === 1 ? '1 child' : `${children} children`;
+
+export class ZookeeperReader implements MessageReader {
+  readonly #keys: LockKeys;
+  readonly #writes: ZookeeperWrites;
+  readonly #frames = { client: new Frames(), server: new Frames() };
+  /** Pings share one number, so this is a list. */
+  readonly #pending: Pending[] = [];
+  /** The id of the handshake's request. */
+  #handshake: number | undefined;
+  #session: ClientSession | undefined;
+  /** The connection carries a four-letter word, such as `isro`, and has no session. */
+  #isWord = false;
+
+  constructor(keys: LockKeys, writes: ZookeeperWrites) {
+    this.#keys = keys;
+    this.#writes = writes;
+  }
+
+  requestsIn(chunk: Buffer, newRequest: () => SentRequest): Ending<Request>[] {
+    this.#isWord ||= this.#handshake === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
+    if (this.#isWord) return [];
+    return this.#frames.client.read(chunk).map(({ end, message }) => ({ end, message: this.#request(message, newRequest()) }));
+  }
+
+  repliesIn(chunk: Buffer): Ending<Reply>[] {
+    return this.#isWord ? [] : this.#frames.server.read(chunk).map(({ end, message }) => ({ end, message: this.#reply(message) }));
+  }
+
+  #concerns(path: string | undefined): path is string {
+    return path !== undefined && (this.#keys.concerns(path) || placeOf(this.#keys, path) !== undefined);
+  }
+
+  #topicOf({ name, operations }: ZookeeperRequest): Topic {
+    // A follower answers a ping by itself, so some clients keep their session with a sync.
+    if (name === 'ping' || (name === 'sync' && operations[0]?.path === '/')) return 'heartbeat';
+    return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path)) ? 'lock' : 'other';
+  }
+
+  #request(fields: ZookeeperReply, sent: SentRequest): Request {
+    if (this.#handshake === undefined) {
+      this.#handshake = sent.id;
+      return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
+    }
+    const [number, parsed] = [fields.int(), requestIn(fields)];
+    const { name } = parsed;
+    const own = parsed.operations.filter(({ path }) => this.#concerns(path));
+    const topic = this.#topicOf(parsed);
+    const listens = own.some(({ watches }) => watches);
+    const parts = topic === 'lock' ? own.map((one) => (name === 'multi' ? `${one.name} ${one.path}` : one.path)) : [];
+    const watch = listens && !name.includes('Watch') ? ' watch' : '';
+    const text = `${name} ${parts.join(', ')}`.trim() + watch;
+    const request: Request = { id: sent.id, topic, text, shape: name + watch, ...(listens && { listens }) };
+    this.#pending.push({ number, parsed, request, onReply: this.#writes.follow(parsed, sent, () => this.#session) });
+    return request;
+  }
+
+  #reply(fields: ZookeeperReply): Reply {
+    if (!this.#session) return this.#greeting(fields);
+    const [number, zxid] = [fields.int(), fields.long()];
+    if (number === EVENT) {
+      const [, type, , path] = [fields.int(), fields.int(), fields.int(), fields.text()];
+      return { text: [EVENTS[type] ?? 'notification', ...(this.#concerns(path) ? [path] : [])].join(' ') };
+    }
+    const index = this.#pending.findIndex((pending) => pending.number === number);
+    const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
+    if (!pending) throw new Error('a reply has no request');
+    const { id, topic } = pending.request;
+    const result = resultIn(pending.parsed, fields);
+    pending.onReply(zxid, result);
+    if (result.code !== 0) return { request: id, text: errorName(result.code), error: true };
+    return { request: id, text: topic === 'lock' ? resultText(result) : 'OK' };
+  }
+
+  /** The session's password follows its id, and is not read. */
+  #greeting(fields: ZookeeperReply): Reply {
+    const [, timeout, id] = [fields.int(), fields.int(), fields.long()];
+    const request = this.#handshake === undefined ? {} : { request: this.#handshake };
+    this.#session = { id, timeout };
+    if (timeout <= 0) return { ...request, text: 'SessionExpired', error: true };
+    return { ...request, text: `session 0x${BigInt.asUintN(64, id).toString(16)}, timeout ${timeout} ms` };
+  }
+}

@@ -1,0 +1,158 @@
+/** Reads the requests and replies of ZooKeeper's client protocol, without their data and credentials. */
+import type { ZookeeperReply } from './wire-client.ts';
+
+const NAMES: Readonly<Record<number, string>> = {
+  1: 'create',
+  2: 'delete',
+  3: 'exists',
+  4: 'getData',
+  5: 'setData',
+  6: 'getACL',
+  7: 'setACL',
+  8: 'getChildren',
+  9: 'sync',
+  11: 'ping',
+  12: 'getChildren',
+  13: 'check',
+  14: 'multi',
+  15: 'create',
+  16: 'reconfig',
+  17: 'checkWatches',
+  18: 'removeWatches',
+  19: 'create',
+  21: 'create',
+  22: 'multiRead',
+  100: 'auth',
+  101: 'setWatches',
+  102: 'sasl',
+  103: 'getEphemerals',
+  104: 'getAllChildrenNumber',
+  105: 'setWatches',
+  106: 'addWatch',
+  107: 'whoAmI',
+  [-11]: 'closeSession',
+};
+const WITHOUT_PATH = ['ping', 'reconfig', 'multiRead', 'auth', 'sasl', 'whoAmI', 'closeSession'];
+const [CREATE, CREATE_WITH_TTL, SET_WATCHES, FAILURE] = [1, 21, 101, -1];
+const [EPHEMERAL_MODES, SEQUENTIAL_MODES] = [
+  [1, 3],
+  [2, 3, 6],
+];
+
+const ERRORS: Readonly<Record<number, string>> = {
+  [-4]: 'ConnectionLoss',
+  [-6]: 'Unimplemented',
+  [-7]: 'OperationTimeout',
+  [-8]: 'BadArguments',
+  [-101]: 'NoNode',
+  [-102]: 'NoAuth',
+  [-103]: 'BadVersion',
+  [-108]: 'NoChildrenForEphemerals',
+  [-110]: 'NodeExists',
+  [-111]: 'NotEmpty',
+  [-112]: 'SessionExpired',
+  [-114]: 'InvalidACL',
+  [-115]: 'AuthFailed',
+  [-118]: 'SessionMoved',
+  [-119]: 'NotReadOnly',
+  [-121]: 'NoWatcher',
+};
+
+export const errorName = (code: number): string => ERRORS[code] ?? `error ${code}`;
+
+/** Codes below this are refusals. After a system error, the request may have been applied. */
+export const isRefusal = (code: number): boolean => code <= -100;
+
+export const EVENTS: Readonly<Record<number, string>> = {
+  1: 'NodeCreated',
+  2: 'NodeDeleted',
+  3: 'NodeDataChanged',
+  4: 'NodeChildrenChanged',
+};
+
+/** A request, or a part of a `multi`. */
+export interface Operation {
+  readonly name: string;
+  readonly path?: string;
+  readonly watches?: boolean;
+  readonly isEphemeral?: boolean;
+  readonly isSequential?: boolean;
+}
+
+export interface ZookeeperRequest {
+  readonly name: string;
+  /** One, except for `multi` and `setWatches`. */
+  readonly operations: readonly Operation[];
+}
+
+const listOf = <T>(fields: ZookeeperReply, read: () => T): T[] => {
+  const list: T[] = [];
+  for (let left = fields.int(); left > 0; left--) list.push(read());
+  return list;
+};
+
+const operationIn = (type: number, fields: ZookeeperReply): Operation => {
+  const name = NAMES[type];
+  if (name === undefined || WITHOUT_PATH.includes(name)) return { name: name ?? `operation ${type}` };
+  const path = fields.text();
+  if (name === 'create') {
+    fields.buffer();
+    listOf(fields, () => [fields.int(), fields.buffer(), fields.buffer()]);
+    const mode = fields.int();
+    if (type === CREATE_WITH_TTL) fields.long();
+    return { name, path, isEphemeral: EPHEMERAL_MODES.includes(mode), isSequential: SEQUENTIAL_MODES.includes(mode) };
+  }
+  if (name === 'setData') fields.buffer();
+  if (['setData', 'delete', 'check'].includes(name)) fields.int();
+  return { name, path, watches: ['exists', 'getData', 'getChildren'].includes(name) ? fields.flag() : name === 'addWatch' };
+};
+
+/** Each part of a `multi`, and of its reply, has a header with its type. */
+const partsOf = <T>(fields: ZookeeperReply, read: (type: number) => T): T[] => {
+  const parts: T[] = [];
+  for (;;) {
+    const [type, isDone] = [fields.int(), fields.flag(), fields.int()];
+    if (isDone) return parts;
+    parts.push(read(type));
+  }
+};
+
+/** Reads what follows the request's number. @throws RangeError if it is malformed */
+export const requestIn = (fields: ZookeeperReply): ZookeeperRequest => {
+  const type = fields.int();
+  const name = NAMES[type];
+  if (name === 'multi') return { name, operations: partsOf(fields, (part) => operationIn(part, fields)) };
+  if (name === 'setWatches') {
+    fields.long();
+    const lists = Array.from({ length: type === SET_WATCHES ? 3 : 5 }, () => listOf(fields, fields.text));
+    return { name, operations: lists.flat().map((path) => ({ name, path, watches: true })) };
+  }
+  const operation = operationIn(type, fields);
+  return { name: operation.name, operations: [operation] };
+};
+
+export interface ZookeeperResult {
+  /** 0 for success. */
+  readonly code: number;
+  /** For each operation, the path that it has created. */
+  readonly created: readonly (string | undefined)[];
+  readonly children?: number;
+}
+
+const STAT_NUMBERS = 17;
+
+/** Reads what follows the reply's zxid. @throws RangeError if it is malformed */
+export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperReply): ZookeeperResult => {
+  let code = fields.int();
+  if (code !== 0) return { code, created: [] };
+  if (name === 'getChildren') return { code, created: [], children: fields.int() };
+  if (name !== 'multi') return { code, created: name === 'create' ? [fields.text()] : [] };
+  const created = partsOf(fields, (type) => {
+    // Parts before the one that failed have the code 0.
+    if (type === FAILURE) code = [code, fields.int()].find(Boolean) ?? 0;
+    const path = NAMES[type] === 'create' ? fields.text() : undefined;
+    if (NAMES[type] === 'setData' || (path !== undefined && type !== CREATE)) Array.from({ length: STAT_NUMBERS }, fields.int);
+    return path;
+  });
+  return { code, created };
+};

@@ -1,0 +1,71 @@
+/** Makes a protocol of a reader that only looks at the bytes. Nothing waits for the rest of a message: a trap holds back its last bytes. */
+import { now, type SentRequest } from './attribution.ts';
+import type { ConnectionContext, Emit, Protocol, Reply, Request } from './protocol.ts';
+
+/** A message, and the offset after its last byte in the chunk that completed it. */
+export interface Ending<Message> {
+  readonly end: number;
+  readonly message: Message;
+}
+
+/** Reads one connection. Its methods throw if the bytes are unreadable. */
+export interface MessageReader {
+  /** It calls `newRequest` once for each request. */
+  requestsIn(chunk: Buffer, newRequest: () => SentRequest): readonly Ending<Request>[];
+  repliesIn(chunk: Buffer): readonly Ending<Reply>[];
+  /** The client has closed the connection, or has lost it. */
+  onClosed?(): void;
+}
+
+const NO_BYTES: Buffer = Buffer.alloc(0);
+
+/** Messages that share a frame end together. Its bytes go with the last of them, so that each can be held back. */
+const emitAll = <Message>(chunk: Buffer, endings: readonly Ending<Message>[], emit: Emit<Message>): void => {
+  let at = 0;
+  for (const [index, { end, message }] of endings.entries()) {
+    const upTo = endings[index + 1]?.end === end ? at : end;
+    emit(chunk.subarray(at, upTo), message);
+    at = upTo;
+  }
+  if (at < chunk.length) emit(chunk.subarray(at));
+};
+
+export const observedProtocol = (context: ConnectionContext, reader: MessageReader, onUnreadable: () => void): Protocol => {
+  const unread = { client: NO_BYTES, server: NO_BYTES };
+  const held = new Map<number, { passedAt: SentRequest['passedAt'] }>();
+  const newRequest = (): SentRequest => {
+    const request = { by: context.by, id: context.newId(), passedAt: undefined };
+    held.set(request.id, request);
+    return request;
+  };
+  const reading = <Found>(side: 'client' | 'server', chunk: Buffer, read: () => Found): Found => {
+    try {
+      return read();
+    } catch (error) {
+      unread[side] = chunk;
+      onUnreadable();
+      throw error;
+    }
+  };
+  return {
+    fromClient(chunk) {
+      const requests = reading('client', chunk, () => reader.requestsIn(chunk, newRequest));
+      emitAll(chunk, requests, context.toServer);
+    },
+    fromServer(chunk) {
+      const replies = reading('server', chunk, () => reader.repliesIn(chunk));
+      emitAll(chunk, replies, context.toClient);
+    },
+    unread(side) {
+      const bytes = unread[side];
+      unread[side] = NO_BYTES;
+      return bytes;
+    },
+    onPassed({ id }) {
+      const request = held.get(id);
+      if (request) request.passedAt = now();
+      held.delete(id);
+    },
+    onClosed: () => reader.onClosed?.(),
+  };
+};
