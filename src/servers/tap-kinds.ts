@@ -1,10 +1,17 @@
 /** The servers whose protocol the tap reads, or whose keys it watches. It is apart from `kinds.ts`, so that the tap's thread loads little. */
 import { etcdTap } from './kinds/etcd/tap.ts';
+import { openRedisTap } from './kinds/redis/tap/redis-tap.ts';
 import { zookeeperTap } from './kinds/zookeeper/tap.ts';
 import type { KindTaps } from './links/tap/tap-host.ts';
 
 /** By role. The tap counts bursts on all other servers. */
 export const KIND_TAPS: KindTaps = {
+  independent: openRedisTap,
+  primary: openRedisTap,
+  replica: openRedisTap,
+  shard: openRedisTap,
+  'shard-replica': openRedisTap,
+
   member: etcdTap,
   'lone-member': etcdTap,
   voter: zookeeperTap,

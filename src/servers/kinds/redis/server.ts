@@ -27,6 +27,7 @@ import { loseLastWrites } from './append-only-file.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisKeyEvents } from './key-events.ts';
 import { removalsIn } from './removal-counts.ts';
+import { WATCH_CLIENT } from './watch-client.ts';
 
 /** Takes a few milliseconds on a current machine, and ends in time even if Redis is throttled. */
 const WORK = 'local x = 0 for i = 1, 500000 do x = x + i end return x';
@@ -136,7 +137,8 @@ export class RedisServer extends RedisConnection implements Server {
 
   async connections(): Promise<readonly string[]> {
     const [lines, own] = await Promise.all([this.call('CLIENT', 'LIST'), this.call('CLIENT', 'ID')]);
-    return [...String(lines).matchAll(/^id=(\d+)/gm)].map(([, id = '']) => id).filter((id) => id !== String(own));
+    const clients = [...String(lines).matchAll(/^id=(\d+).*? name=(\S*)/gm)];
+    return clients.flatMap(([, id = '', name]) => (id === String(own) || name === WATCH_CLIENT ? [] : [id]));
   }
 
   async doWork(): Promise<void> {

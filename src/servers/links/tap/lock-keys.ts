@@ -40,8 +40,13 @@ export class LockKeys {
     return this.exact.includes(key) || this.#narrow.some((parts) => matches(parts, key));
   }
 
-  /** Whether it is a key of the lock, or is named after one, such as `orders:queue`. */
+  /** Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*` does not count. */
+  isNamedAfterLock(name: string): boolean {
+    return this.exact.some((key) => name.includes(key)) || this.showsValueOf(name);
+  }
+
+  /** Whether a request that names this key or channel has the topic `lock`. */
   concerns(name: string): boolean {
-    return this.exact.some((key) => name.includes(key)) || this.has(name);
+    return this.has(name) || this.isNamedAfterLock(name);
   }
 }

@@ -1,0 +1,52 @@
+/** A connection of the watch to one Redis. Unlike a client library, it hands over replies, MONITOR's lines and messages in the order of their arrival. */
+import { connect, type Socket } from 'node:net';
+import type { Address } from '../../../../model/topology.ts';
+import { WATCH_CLIENT } from '../watch-client.ts';
+import { encodeCommand, RespReader, type RespValue } from './resp-reader.ts';
+
+export interface AdminConnectionOptions {
+  /** Sees everything that arrives. @returns true if it is no reply */
+  readonly takes?: (value: RespValue) => boolean;
+  /** Not called after `close`. */
+  readonly onEnd: () => void;
+}
+
+export class AdminConnection {
+  readonly #socket: Socket;
+  readonly #awaited: ((reply: RespValue) => void)[] = [];
+  #isClosed = false;
+
+  constructor({ host, port }: Address, { takes, onEnd }: AdminConnectionOptions) {
+    const reader = new RespReader('server');
+    const read = (chunk: Buffer): RespValue[] => {
+      try {
+        return reader.push(chunk).map(({ value }) => value);
+      } catch {
+        this.#socket.destroy();
+        return [];
+      }
+    };
+    this.#socket = connect({ host, port, noDelay: true })
+      .on('data', (chunk: Buffer) => {
+        for (const value of read(chunk)) if (!this.#isClosed && !takes?.(value)) this.#awaited.shift()?.(value);
+      })
+      .on('error', () => {}) // `close` follows
+      .on('close', () => this.#isClosed || onEnd());
+    this.send([encodeCommand('CLIENT', 'SETNAME', WATCH_CLIENT)], () => {});
+  }
+
+  /** Sends the commands in one write. Redis runs what it has read at once, so no other client's command comes between them. */
+  send(commands: readonly Buffer[], onReplies: (replies: readonly RespValue[]) => void): void {
+    const replies: RespValue[] = [];
+    const collect = (reply: RespValue): void => {
+      if (replies.push(reply) === commands.length) onReplies(replies);
+    };
+    this.#awaited.push(...commands.map(() => collect));
+    this.#socket.write(Buffer.concat(commands));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#socket.destroy();
+  }
+}

@@ -1,0 +1,103 @@
+/** Describes a Redis command for the history. No password, and no value of a key that is not the lock's, gets into the description. */
+import { createHash } from 'node:crypto';
+import type { LockKeys } from '../../../links/tap/lock-keys.ts';
+import type { Request } from '../../../links/tap/protocol.ts';
+
+/**
+ * What may be recorded of a reply.
+ * - `values`: everything. Each key of the command is a key of the lock.
+ * - `numbers`: numbers, nil and a usual status. The command is a script, or names a key that is only named after the lock.
+ * - `nothing`: only its type, or a usual status.
+ */
+export type Disclosure = 'values' | 'numbers' | 'nothing';
+
+export interface Command extends Omit<Request, 'id'> {
+  /** In upper case, with its subcommand: `SET`, `CLIENT REPLY`. */
+  readonly name: string;
+  readonly hasKeys: boolean;
+  readonly disclosure: Disclosure;
+}
+
+const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split(/\s+/));
+
+export const SUBSCRIPTIONS = setOf('SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE');
+export const SCRIPTS = setOf('EVAL EVAL_RO EVALSHA EVALSHA_RO FCALL FCALL_RO');
+const WITH_SUBCOMMAND = setOf('ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT SENTINEL');
+const WITHOUT_KEYS = setOf('AUTH HELLO PING ECHO INFO SELECT MIGRATE');
+const ONLY_KEYS = setOf('DEL UNLINK EXISTS TOUCH MGET WATCH SINTER SUNION SDIFF SINTERSTORE SUNIONSTORE SDIFFSTORE');
+const TWO_KEYS = setOf('RENAME RENAMENX COPY SMOVE LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH');
+const KEYS_AND_TIMEOUT = setOf('BLPOP BRPOP BZPOPMIN BZPOPMAX');
+const BLOCKING = setOf('SUBSCRIBE PSUBSCRIBE SSUBSCRIBE BLPOP BRPOP BZPOPMIN BZPOPMAX BLMOVE BRPOPLPUSH BLMPOP BZMPOP');
+const ONE_KEY = setOf(`
+  GET SET SETNX SETEX PSETEX GETSET GETDEL GETEX DELEX DELIFEQ APPEND STRLEN INCR INCRBY INCRBYFLOAT DECR DECRBY TYPE PUBLISH SPUBLISH
+  EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TTL PTTL EXPIRETIME PEXPIRETIME
+  HSET HSETNX HMSET HGET HMGET HGETALL HDEL HEXISTS HINCRBY HINCRBYFLOAT HKEYS HVALS HLEN HEXPIRE HPEXPIRE
+  SADD SREM SPOP SCARD SISMEMBER SMEMBERS LPUSH RPUSH LPOP RPOP LREM LLEN LINDEX LRANGE LTRIM LPOS XADD XDEL XACK XLEN XTRIM
+  ZADD ZREM ZINCRBY ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE ZREMRANGEBYSCORE ZREMRANGEBYRANK ZPOPMIN ZPOPMAX`);
+/** Options that change what a command does, and so belong to its shape. */
+const CONDITIONS = setOf('NX XX GT LT GET IFEQ IFNE');
+/** The options of these commands begin at this word. */
+const OPTIONS_FROM: Readonly<Record<string, number>> = { SET: 3, EXPIRE: 3, PEXPIRE: 3, EXPIREAT: 3, PEXPIREAT: 3, DELEX: 2 };
+const NAME = /^[A-Z][\w.-]{0,31}$/;
+const LONGEST_WORD = 64;
+const MOST_WORDS = 12;
+
+const nameOf = ([first = '', second = '']: readonly string[]): string => {
+  const name = first.toUpperCase();
+  if (!NAME.test(name)) return 'UNKNOWN';
+  return WITH_SUBCOMMAND.has(name) && NAME.test(second.toUpperCase()) ? `${name} ${second.toUpperCase()}` : name;
+};
+
+/** Its keys and channels. Undefined if their places are not known. */
+const keysOf = (name: string, words: readonly string[]): readonly string[] | undefined => {
+  if (ONE_KEY.has(name)) return words.slice(1, 2);
+  if (SCRIPTS.has(name)) return words.slice(3, 3 + Math.max(0, Number(words[2])));
+  if (ONLY_KEYS.has(name) || SUBSCRIPTIONS.has(name)) return words.slice(1);
+  if (TWO_KEYS.has(name)) return words.slice(1, 3);
+  if (KEYS_AND_TIMEOUT.has(name)) return words.slice(1, -1);
+  if (name === 'MSET' || name === 'MSETNX') return words.filter((_, index) => index % 2 === 1);
+  return WITHOUT_KEYS.has(name) || name.includes(' ') ? [] : undefined;
+};
+
+const shapeOf = (name: string, words: readonly string[]): string => {
+  const [, script = ''] = words;
+  if (name.startsWith('FCALL')) return `function ${script.slice(0, LONGEST_WORD)}`;
+  if (name.startsWith('EVALSHA')) return `script ${script.slice(0, 6).toLowerCase()}`;
+  if (SCRIPTS.has(name)) return `script ${createHash('sha1').update(script).digest('hex').slice(0, 6)}`;
+  const options = words.slice(OPTIONS_FROM[name] ?? words.length).map((word) => word.toUpperCase());
+  return [name, ...options.filter((option) => CONDITIONS.has(option))].join(' ');
+};
+
+const isListening = (name: string, words: readonly string[]): boolean =>
+  BLOCKING.has(name) ||
+  (name === 'CLIENT TRACKING' && words[2]?.toUpperCase() === 'ON') ||
+  (name.startsWith('XREAD') && words.some((word) => word.toUpperCase() === 'BLOCK'));
+
+export const shortened = (word: string): string => (word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word);
+
+const sentence = (head: string, words: readonly string[]): string =>
+  [head, ...words.slice(0, MOST_WORDS).map((word) => (/^[^\s"]+$/.test(word) ? shortened(word) : JSON.stringify(shortened(word))))].join(
+    ' ',
+  );
+
+export const describeCommand = (words: readonly string[], lockKeys: LockKeys): Command => {
+  const name = nameOf(words);
+  const keys = keysOf(name, words);
+  const shape = shapeOf(name, words);
+  const isScript = SCRIPTS.has(name);
+  // A script may get its key as an argument, and so may a command that is not listed here.
+  const named = keys?.filter((key) => lockKeys.concerns(key)) ?? [];
+  if (named.length === 0 && (isScript || !keys)) named.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
+  const common = {
+    name,
+    shape,
+    hasKeys: isScript || (keys ?? named).length > 0,
+    ...(isListening(name, words) && { listens: true as const }),
+  };
+  if (named.length === 0)
+    return { ...common, topic: name === 'PING' ? 'heartbeat' : 'other', text: isScript ? shape : name, disclosure: 'nothing' };
+  if (keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key)))
+    return { ...common, topic: 'lock', text: sentence(name, words.slice(1)), disclosure: 'values' };
+  const disclosure = named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
+  return { ...common, topic: 'lock', text: sentence(isScript ? shape : name, named), disclosure };
+};

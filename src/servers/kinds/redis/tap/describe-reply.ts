@@ -1,0 +1,40 @@
+/** Describes a reply of Redis for the history, and leaves out what its command does not disclose. */
+import type { LockKeys } from '../../../links/tap/lock-keys.ts';
+import { type Disclosure, shortened } from './describe-command.ts';
+import { isError, type RespValue, textsOf } from './resp-reader.ts';
+
+const USUAL_STATUS = ['OK', 'QUEUED', 'PONG', 'RESET'];
+const NUMBERS = ':,(#';
+const MOST_ITEMS = 8;
+
+/** `READONLY`, `NOSCRIPT`. A script may begin its own error with any text. */
+export const errorCodeOf = ({ text = '' }: RespValue): string => /^[A-Z]{2,20}(?= |$)/.exec(text)?.[0] ?? 'ERR';
+
+const listOf = (items: readonly RespValue[], describe: (item: RespValue, index: number) => string): string =>
+  `[${[...items.slice(0, MOST_ITEMS).map(describe), ...(items.length > MOST_ITEMS ? ['…'] : [])].join(', ')}]`;
+
+export const describeReply = (value: RespValue, disclosure: Disclosure): string => {
+  const { kind, text, items } = value;
+  if (items) return disclosure === 'nothing' ? 'a list' : listOf(items, (item) => describeReply(item, disclosure));
+  if (text === undefined) return 'nil';
+  if (isError(value)) return disclosure === 'values' ? text : errorCodeOf(value);
+  if (NUMBERS.includes(kind)) return disclosure === 'nothing' ? 'a number' : text;
+  if (kind === '+' && (disclosure === 'values' || USUAL_STATUS.includes(text))) return text;
+  return disclosure === 'values' ? JSON.stringify(shortened(text)) : 'a string';
+};
+
+/** The reply to EXEC. `disclosures`: those of the transaction's commands. */
+export const describeResults = (value: RespValue, disclosures: readonly Disclosure[]): string =>
+  value.items
+    ? listOf(value.items, (item, index) => describeReply(item, disclosures[index] ?? 'nothing'))
+    : describeReply(value, 'nothing');
+
+/** A message of a channel, the confirmation of a subscription, or an invalidation: its type, and the names that concern the lock. */
+export const describePush = (value: RespValue, keys: LockKeys): string => {
+  const [type = '', first = '', second = ''] = textsOf(value);
+  if (!/^[a-z-]{1,24}$/.test(type)) return describeReply(value, 'nothing');
+  // With RESP2, an invalidation is a message whose content is a list of keys.
+  const invalidated = textsOf(value.items?.at(-1));
+  const names = [type === 'pmessage' ? second : first, ...invalidated].filter((name) => name !== '' && keys.concerns(name));
+  return [type, ...names.slice(0, MOST_ITEMS).map(shortened)].join(' ');
+};

@@ -1,0 +1,111 @@
+/** Turns what one attachment of the watch sees (a snapshot, then commands and keyspace events in the server's order) into `change` lines. */
+import { createHash } from 'node:crypto';
+import type { ChangeLine } from '../../../../model/conversation.ts';
+import type { Millis } from '../../../../model/time.ts';
+import type { LockKeys } from '../../../links/tap/lock-keys.ts';
+import { describeCommand } from './describe-command.ts';
+import type { MonitorLine } from './monitor-line.ts';
+import type { SentRequest } from './senders.ts';
+import type { Snapshot } from './snapshot.ts';
+import { type EntryChange, StoredKey, scoreOf } from './stored-key.ts';
+
+export interface KeyEvent {
+  readonly db: string;
+  readonly key: string;
+  readonly event: string;
+}
+
+interface Cause {
+  readonly line: MonitorLine;
+  readonly sent: SentRequest | undefined;
+}
+
+export interface KeyChangesOptions {
+  readonly keys: LockKeys;
+  /** Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its commands. */
+  readonly eventsComeFirst: boolean;
+  readonly identify: (line: MonitorLine) => SentRequest | undefined;
+  readonly onChange: (change: Omit<ChangeLine, 'node' | 'replicated'>, sent: SentRequest | undefined) => void;
+  /** The copy of a key could not follow an event, so a new snapshot is needed. */
+  readonly onLost: () => void;
+}
+
+const BY_SERVER = ['expired', 'evicted'];
+
+/** A push may wake a blocked client, whose pop has events and no line. */
+const explains = ({ words }: MonitorLine, { key, event }: KeyEvent): boolean =>
+  !BY_SERVER.includes(event) && words.includes(key, 1) && !(/pop|^del$/.test(event) && /^(?:[LR]PUSH|ZADD)/i.test(words[0] ?? ''));
+
+export class KeyChanges {
+  readonly #options: KeyChangesOptions;
+  /** By database and key. */
+  readonly #stored = new Map<string, Map<string, StoredKey>>();
+  #waiting: KeyEvent[] = [];
+  #latest: Cause | undefined;
+  #now: Millis;
+
+  constructor({ at, keys }: Snapshot, options: KeyChangesOptions) {
+    this.#options = options;
+    this.#now = at;
+    for (const { db, key, type, ttl, entries } of keys) {
+      const stored = this.#storedKey(db, key);
+      stored.deadline = ttl === undefined ? undefined : at + ttl;
+      for (const [entry, content] of entries)
+        stored.entries.set(entry, type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content });
+      const created = [...stored.entries].map(([entry, { value }]) => ({ entry, what: 'created' as const, value }));
+      this.#report(db, key, created, undefined);
+    }
+  }
+
+  #storedKey(db: string, key: string): StoredKey {
+    const keys = this.#stored.get(db) ?? new Map<string, StoredKey>();
+    const stored = keys.get(key) ?? new StoredKey();
+    this.#stored.set(db, keys.set(key, stored));
+    return stored;
+  }
+
+  onCommand(line: MonitorLine): void {
+    const cause = { line, sent: line.client === 'lua' ? this.#latest?.sent : this.#options.identify(line) };
+    [this.#latest, this.#now] = [cause, line.at];
+    for (const event of this.#waiting.splice(0)) this.#apply(event, cause);
+    const name = line.words[0]?.toUpperCase();
+    if (name === 'SWAPDB') this.#options.onLost();
+    if (name !== 'FLUSHALL' && name !== 'FLUSHDB') return;
+    for (const [db, keys] of this.#stored)
+      if (name === 'FLUSHALL' || db === line.db) for (const [key, stored] of keys) this.#report(db, key, stored.remove('dropped'), cause);
+  }
+
+  onEvent(event: KeyEvent): void {
+    if (!this.#options.keys.has(event.key)) return;
+    const waits = this.#options.eventsComeFirst && (this.#waiting.length > 0 || !BY_SERVER.includes(event.event));
+    if (waits) this.#waiting.push(event);
+    else this.#apply(event, this.#latest);
+  }
+
+  #apply(event: KeyEvent, candidate: Cause | undefined): void {
+    const { db, key } = event;
+    const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
+    const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
+    if (changes) this.#report(db, key, changes, cause);
+    else this.#options.onLost();
+  }
+
+  #report(db: string, key: string, changes: readonly EntryChange[], cause: Cause | undefined): void {
+    const { keys, onChange } = this.#options;
+    const { entries, deadline } = this.#storedKey(db, key);
+    if (entries.size === 0) this.#stored.get(db)?.delete(key);
+    const isShown = keys.showsValueOf(key);
+    const origin = {
+      ...(cause?.sent && { by: cause.sent.by, request: cause.sent.request.id }),
+      ...(cause?.line.client === 'lua' && { command: describeCommand(cause.line.words, keys).text }),
+    };
+    for (const { entry, what, value } of changes) {
+      const content = {
+        ...(entry !== undefined && { entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8) }),
+        ...(value !== undefined && isShown && { value }),
+        ...(deadline !== undefined && entries.has(entry) && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
+      };
+      onChange({ type: 'change', key, what, ...origin, ...content }, cause?.sent);
+    }
+  }
+}

@@ -1,0 +1,210 @@
+/** Reads one connection to Redis for the tap: it pairs requests with replies, marks the connection for the watch, and injects errors. */
+import type { ServerError } from '../../../../model/trap.ts';
+import type { LockKeys } from '../../../links/tap/lock-keys.ts';
+import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
+import { ConnectionState, type PlacedCommand } from './connection-state.ts';
+import { type Command, describeCommand, SCRIPTS, SUBSCRIPTIONS } from './describe-command.ts';
+import { describePush, describeReply, describeResults, errorCodeOf } from './describe-reply.ts';
+import { encodeCommand, isError, type RespMessage, RespReader, type RespValue, textsOf } from './resp-reader.ts';
+import type { Sender, Senders, SentRequest } from './senders.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+const ERROR_TEXTS: Readonly<Record<Exclude<ServerError, 'NOSCRIPT'>, string>> = {
+  READONLY: "You can't write against a read only replica.",
+  LOADING: 'Redis is loading the dataset in memory',
+  OOM: "command not allowed when used memory > 'maxmemory'.",
+};
+/** Redis gives these errors before it runs a command, so MONITOR does not show that command. */
+const REJECTIONS = /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
+/** After these, the server sends a stream that answers no request. */
+const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
+
+/** What was seen of all requests of one shape. */
+export type ShapeEffect = 'writes' | 'creates';
+
+export interface RedisProtocolOptions {
+  readonly keys: LockKeys;
+  /** What each shape was seen to do to the lock's keys. */
+  readonly effects: ReadonlyMap<string, ShapeEffect>;
+  /** A node of a cluster redirects a write, and never says READONLY. */
+  readonly isInCluster: boolean;
+  /** Only for a server of our own. On another, the tap inserts no command. */
+  readonly watched?: {
+    readonly senders: Senders;
+    /** A contender has set `notify-keyspace-events`. */
+    onNotificationsSet(): void;
+  };
+}
+
+interface AwaitedReply {
+  readonly command: PlacedCommand;
+  readonly sent: SentRequest;
+  /** A subscription gets one reply for each channel. */
+  confirmations: number;
+  injected?: keyof typeof ERROR_TEXTS;
+}
+
+/** The reply to a command of the tap, which the contender never sees. */
+type OwnReply = 'marker' | 'script flush';
+
+export class RedisProtocol implements Protocol {
+  readonly #connection: ConnectionContext;
+  readonly #options: RedisProtocolOptions;
+  readonly #readers = { client: new RespReader('client'), server: new RespReader('server') };
+  readonly #state = new ConnectionState();
+  readonly #subscriptions = new Subscriptions();
+  readonly #awaited: (AwaitedReply | OwnReply)[] = [];
+  readonly #sender: Sender | undefined;
+  /** The attachment of the watch at which the last marker was sent. */
+  #markedAt: number | undefined;
+  #isStream = false;
+
+  constructor(connection: ConnectionContext, options: RedisProtocolOptions) {
+    this.#connection = connection;
+    this.#options = options;
+    this.#sender = options.watched?.senders.open(connection.connection);
+  }
+
+  fromClient(chunk: Buffer): void {
+    const messages = this.#readers.client.push(chunk).map(({ value, bytes }) => ({ words: textsOf(value), bytes }));
+    const commands = messages.map(({ words }) => this.#describe(words));
+    for (const [index, { words, bytes }] of messages.entries()) {
+      // Redis ignores an empty command.
+      if (words.length === 0) this.#connection.toServer(bytes);
+      else {
+        this.#mark();
+        this.#request(
+          this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
+          words,
+          bytes,
+        );
+      }
+    }
+    if (this.#isStream) throw new Error('the connection has become a stream');
+  }
+
+  /** A job queue's script may make up the keys of its locks itself. Then only its effects show that it concerns them. */
+  #describe(words: readonly string[]): Command {
+    const { keys, effects } = this.#options;
+    const command = describeCommand(words, keys);
+    const makesUpKeys = keys.patterns.length > 0 && command.topic === 'other' && SCRIPTS.has(command.name) && effects.has(command.shape);
+    return makesUpKeys ? { ...command, topic: 'lock' } : command;
+  }
+
+  #mark(): void {
+    const [sender, attachments] = [this.#sender, this.#options.watched?.senders.attachments];
+    if (!sender || sender.address !== undefined || this.#markedAt === attachments || !this.#state.allowsInsertion) return;
+    this.#markedAt = attachments;
+    this.#awaited.push('marker');
+    this.#connection.toServer(encodeCommand('ECHO', sender.marker));
+  }
+
+  #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
+    const { by, newId, toServer } = this.#connection;
+    const { name, topic, text, shape, listens } = command;
+    const request = { id: newId(), topic, text, shape, ...(listens && { listens }) };
+    const sent = { by, request, words, isAnswered: false };
+    this.#sender?.add(sent);
+    if (command.getsReply) this.#awaited.push({ command, sent, confirmations: words.length - 1 });
+    this.#isStream ||= STREAMS.includes(name);
+    toServer(bytes, request);
+  }
+
+  fromServer(chunk: Buffer): void {
+    for (const message of this.#readers.server.push(chunk)) {
+      this.#reply(message);
+      this.#emitInjected();
+    }
+  }
+
+  #reply({ value, bytes }: RespMessage): void {
+    const { toClient } = this.#connection;
+    const [next] = this.#awaited;
+    const awaited = typeof next === 'object' ? next : undefined;
+    if (this.#subscriptions.isPush(value, awaited?.command.name)) {
+      const request = this.#confirm(value, awaited);
+      toClient(bytes, { ...(request !== undefined && { request }), text: describePush(value, this.#options.keys) });
+      return;
+    }
+    this.#awaited.shift();
+    const error = isError(value) && { error: true as const };
+    if (awaited) {
+      const { results, disclosure } = awaited.command;
+      this.#onAnswered(awaited, value);
+      const text = results ? describeResults(value, results) : describeReply(value, disclosure);
+      toClient(bytes, { request: awaited.sent.request.id, text, ...error });
+    } else if (next === undefined) toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
+    else if (next === 'marker' && error) this.#markedAt = undefined;
+  }
+
+  /** @returns the id of the request that this push confirms, if any */
+  #confirm(push: RespValue, awaited: AwaitedReply | undefined): number | undefined {
+    const confirmed = this.#subscriptions.confirm(push);
+    if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
+    awaited.confirmations -= 1;
+    // Without a channel, UNSUBSCRIBE ends all subscriptions of its family.
+    if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) this.#awaited.shift();
+    return awaited.sent.request.id;
+  }
+
+  #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
+    const { name, isInTransaction } = command;
+    // A queued command runs later.
+    sent.isAnswered = !isInTransaction;
+    if (isError(value) && REJECTIONS.test(errorCodeOf(value))) this.#sender?.forget((other) => other === sent);
+    if (name === 'RESET') this.#subscriptions.reset();
+    if (name === 'CONFIG SET' && sent.words.some((word) => word.toLowerCase() === 'notify-keyspace-events'))
+      this.#options.watched?.onNotificationsSet();
+  }
+
+  #awaitedOf(request: Request): AwaitedReply | undefined {
+    return this.#awaited.findLast((one): one is AwaitedReply => typeof one === 'object' && one.sent.request === request);
+  }
+
+  errorsFor(request: Request): readonly ServerError[] {
+    const command = this.#awaitedOf(request)?.command;
+    if (!command?.hasKeys || command.isInTransaction || SUBSCRIPTIONS.has(command.name) || command.name.endsWith('PUBLISH')) return [];
+    const { effects, isInCluster, watched } = this.#options;
+    const effect = effects.get(request.shape);
+    return [
+      ...(watched && command.name.startsWith('EVALSHA') ? (['NOSCRIPT'] as const) : []),
+      ...(effect && !isInCluster ? (['READONLY'] as const) : []),
+      'LOADING',
+      ...(effect === 'creates' ? (['OOM'] as const) : []),
+    ];
+  }
+
+  fail(request: Request, bytes: Buffer, error: ServerError): Buffer {
+    const awaited = this.#awaitedOf(request);
+    if (!awaited) return bytes;
+    if (error === 'NOSCRIPT') {
+      this.#awaited.splice(this.#awaited.indexOf(awaited), 0, 'script flush');
+      return Buffer.concat([encodeCommand('SCRIPT', 'FLUSH'), bytes]);
+    }
+    awaited.injected = error;
+    this.#sender?.forget((sent) => sent === awaited.sent);
+    this.#emitInjected();
+    return Buffer.alloc(0);
+  }
+
+  /** An injected error waits for the replies to all earlier requests. */
+  #emitInjected(): void {
+    for (let [next] = this.#awaited; typeof next === 'object' && next.injected; [next] = this.#awaited) {
+      this.#awaited.shift();
+      const reply = { request: next.sent.request.id, text: next.injected, error: true, injected: true } as const;
+      this.#connection.toClient(Buffer.from(`-${next.injected} ${ERROR_TEXTS[next.injected]}\r\n`), reply);
+    }
+  }
+
+  awaitsOwnReply(): boolean {
+    return this.#awaited.some((one) => typeof one === 'string');
+  }
+
+  unread(side: 'client' | 'server'): Buffer {
+    return this.#readers[side].unread();
+  }
+
+  onClosed(): void {
+    if (this.#sender) this.#options.watched?.senders.close(this.#sender);
+  }
+}

@@ -1,0 +1,62 @@
+/** Reads the lock's keys on one Redis at one moment, with a script. */
+import type { Millis } from '../../../../model/time.ts';
+import type { LockKeys } from '../../../links/tap/lock-keys.ts';
+import { encodeCommand, type RespValue, textsOf } from './resp-reader.ts';
+import type { EntryName } from './stored-key.ts';
+
+interface SnapshotKey {
+  readonly db: string;
+  readonly key: string;
+  readonly type: string;
+  readonly ttl: Millis | undefined;
+  /** Each with its value or score. */
+  readonly entries: readonly (readonly [EntryName, string | undefined])[];
+}
+
+export interface Snapshot {
+  /** The server's wall clock. */
+  readonly at: Millis;
+  /** The section `replication` of INFO. */
+  readonly replication: string;
+  readonly keys: readonly SnapshotKey[];
+}
+
+const SCRIPT = `
+local found, seen = {}, {}
+for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
+  redis.call('SELECT', db)
+  for _, pattern in ipairs(ARGV) do
+    for _, key in ipairs(redis.call('KEYS', pattern)) do
+      local kind, content = redis.call('TYPE', key).ok, {}
+      if kind == 'string' then content = {redis.call('GET', key)}
+      elseif kind == 'hash' then content = redis.call('HGETALL', key)
+      elseif kind == 'set' then content = redis.call('SMEMBERS', key)
+      elseif kind == 'zset' then content = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES') end
+      if kind ~= 'none' and not seen[db .. ' ' .. key] then found[#found + 1] = {db, key, kind, redis.call('PTTL', key), content} end
+      seen[db .. ' ' .. key] = true
+    end
+  end
+end
+return {redis.call('TIME'), redis.call('INFO', 'replication'), found}`;
+
+export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
+  encodeCommand(
+    ...['EVAL', SCRIPT, '0'],
+    ...exact.map((key) => key.replace(/[\\[\]?*]/g, '\\$&')),
+    ...patterns.map((pattern) => pattern.replace(/[\\[\]?]/g, '\\$&')),
+  );
+
+const entriesOf = (type: string, content: readonly string[]): SnapshotKey['entries'] => {
+  if (type === 'set') return content.map((member) => [member, undefined]);
+  if (type !== 'hash' && type !== 'zset') return [[undefined, content[0]]];
+  return content.flatMap((name, index) => (index % 2 === 0 ? [[name, content[index + 1]] as const] : []));
+};
+
+export const parseSnapshot = ({ items: [time, replication, found] = [] }: RespValue): Snapshot => {
+  const [seconds, micros] = textsOf(time);
+  const keys = (found?.items ?? []).map((item): SnapshotKey => {
+    const [db = '', key = '', type = '', ttl] = textsOf(item);
+    return { db, key, type, ttl: Number(ttl) < 0 ? undefined : Number(ttl), entries: entriesOf(type, textsOf(item.items?.at(-1))) };
+  });
+  return { at: Number(seconds) * 1_000 + Number(micros) / 1_000, replication: replication?.text ?? '', keys };
+};

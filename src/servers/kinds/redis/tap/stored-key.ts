@@ -1,0 +1,173 @@
+/** A copy of one key of Redis. It is kept up to date from keyspace events and their commands, and says how each entry changes. */
+import type { ChangeKind } from '../../../../model/conversation.ts';
+import type { Millis } from '../../../../model/time.ts';
+import type { MonitorLine } from './monitor-line.ts';
+
+/** Strings, lists and streams have one entry without a name. */
+export type EntryName = string | undefined;
+
+export interface EntryChange {
+  readonly entry: EntryName;
+  readonly what: ChangeKind;
+  readonly value?: string | undefined;
+}
+
+interface Entry {
+  /** Absent for a member, and where the value is not followed. */
+  readonly value?: string | undefined;
+  readonly score?: number;
+}
+
+/** Events of lists, streams and parts of strings. They change the value in a way that is not followed. */
+const OPAQUE_WRITES = /^(?:[lr]push|[lr]pop|linsert|lset|lrem|ltrim|x\w+|xgroup-\w+|append|setrange|setbit|pfadd|incrbyfloat)$/;
+const TIME_UNITS: Readonly<Record<string, Millis>> = { EX: 1_000, PX: 1, EXAT: 1_000, PXAT: 1 };
+/** For these commands, the time is the word after the key. */
+const TIME_OPTIONS: Readonly<Record<string, string>> = {
+  SETEX: 'EX',
+  PSETEX: 'PX',
+  EXPIRE: 'EX',
+  PEXPIRE: 'PX',
+  EXPIREAT: 'EXAT',
+  PEXPIREAT: 'PXAT',
+};
+const ZADD_OPTION = /^(?:NX|XX|GT|LT|CH|INCR)$/;
+
+const upper = (word = ''): string => word.toUpperCase();
+
+const pairsOf = (words: readonly string[]): (readonly [string, string])[] =>
+  words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1] ?? ''] as const] : []));
+
+export const scoreOf = (word: string): number => Number(word.replace(/^\(/, '').replace(/inf(inity)?$/i, 'Infinity'));
+
+/** The options of SET follow its value, and those of GETEX its key. */
+const optionsOf = (words: readonly string[]): string[] => words.slice(upper(words[0]) === 'SET' ? 3 : 2).map(upper);
+
+const deadlineIn = ({ words, at }: MonitorLine): Millis | undefined => {
+  const name = upper(words[0]);
+  const implied = TIME_OPTIONS[name];
+  const options = implied ? [implied, words[2]] : name === 'SET' || name === 'GETEX' ? optionsOf(words) : [];
+  const index = options.findIndex((option = '') => Object.hasOwn(TIME_UNITS, option));
+  const option = options[index];
+  if (option === undefined) return undefined;
+  return (option.endsWith('AT') ? 0 : at) + Number(options[index + 1]) * (TIME_UNITS[option] ?? 1);
+};
+
+export class StoredKey {
+  readonly entries = new Map<EntryName, Entry>();
+  /** By the server's wall clock. */
+  deadline: Millis | undefined;
+
+  /** Removes these entries. Default: all. */
+  remove(what: ChangeKind, names: readonly EntryName[] = [...this.entries.keys()]): EntryChange[] {
+    return names.flatMap((entry) => (this.entries.delete(entry) ? [{ entry, what }] : []));
+  }
+
+  /** `command`: the one that has caused the event, if it is known. @returns undefined if the copy cannot follow */
+  apply(key: string, event: string, command: MonitorLine | undefined): EntryChange[] | undefined {
+    if (event === 'del' || event === 'rename_from' || event === 'move_from') return this.remove('deleted');
+    if (event === 'expired') return this.remove('expired');
+    if (event === 'evicted') return this.remove('dropped');
+    if (OPAQUE_WRITES.test(event)) return [this.#put(undefined, {}, 'overwritten')];
+    if (!command) return undefined;
+    if (event === 'set') return this.#set(key, command);
+    if (event === 'expire' || event === 'persist') return this.#expire(command);
+    return event.startsWith('z') ? this.#applyToScores(event, command.words) : this.#applyToValues(event, command.words);
+  }
+
+  #put(entry: EntryName, next: Entry, ifExists?: ChangeKind): EntryChange {
+    const before = this.entries.get(entry);
+    this.entries.set(entry, next);
+    const what = before ? (ifExists ?? (before.value === next.value ? 'renewed' : 'overwritten')) : 'created';
+    return { entry, what, value: next.value };
+  }
+
+  #set(key: string, command: MonitorLine): EntryChange[] {
+    const { words } = command;
+    const name = upper(words[0]);
+    const value = name.startsWith('MSET') ? new Map(pairsOf(words.slice(1))).get(key) : words[name.endsWith('SETEX') ? 3 : 2];
+    if (name !== 'SET' || !optionsOf(words).includes('KEEPTTL')) this.deadline = deadlineIn(command);
+    const parts = [...this.entries.keys()].filter((entry) => entry !== undefined);
+    return [...this.remove('deleted', parts), this.#put(undefined, { value })];
+  }
+
+  #expire(command: MonitorLine): EntryChange[] {
+    // Its `set` has had the time already.
+    if (/^P?SET/.test(upper(command.words[0]))) return [];
+    this.deadline = deadlineIn(command);
+    return [...this.entries].map(([entry, { value }]) => ({ entry, what: 'renewed', value }));
+  }
+
+  #increment(entry: EntryName, by: number): EntryChange {
+    const sum = Number(this.entries.has(entry) ? this.entries.get(entry)?.value : 0) + by;
+    return this.#put(entry, { value: Number.isNaN(sum) ? undefined : String(sum) }, by === 0 ? 'renewed' : 'overwritten');
+  }
+
+  #applyToValues(event: string, [name, , ...rest]: readonly string[]): EntryChange[] | undefined {
+    // SMOVE names two keys before its member.
+    const members = upper(name) === 'SMOVE' ? rest.slice(1) : rest;
+    switch (event) {
+      case 'incrby':
+        return [this.#increment(undefined, Number(rest[0] ?? 1) * (upper(name).startsWith('DECR') ? -1 : 1))];
+      case 'hset':
+        return /^H(?:M?SET|SETNX)$/.test(upper(name)) ? pairsOf(rest).map(([field, value]) => this.#put(field, { value })) : undefined;
+      case 'hincrby':
+      case 'hincrbyfloat':
+        return [this.#increment(rest[0], Number(rest[1]))];
+      case 'sadd':
+        return members.flatMap((member) => (this.entries.has(member) ? [] : [this.#put(member, {})]));
+      case 'hdel':
+        return upper(name) === 'HDEL' ? this.remove('deleted', members) : undefined;
+      case 'srem':
+        return this.remove('deleted', members);
+      default:
+        return undefined;
+    }
+  }
+
+  #applyToScores(event: string, [name, , ...rest]: readonly string[]): EntryChange[] | undefined {
+    const [first = '', second = ''] = rest;
+    if (event === 'zadd' || event === 'zincr') return this.#addScores(upper(name) === 'ZINCRBY' ? ['INCR', ...rest] : rest);
+    if (event === 'zrem') return this.remove('deleted', rest);
+    const ranked = [...this.entries]
+      .map(([member = '', { score = 0 }]) => ({ member, score }))
+      .sort((one, other) => one.score - other.score || (one.member < other.member ? -1 : 1));
+    const remove = (what: ChangeKind, some: typeof ranked): EntryChange[] =>
+      this.remove(
+        what,
+        some.map(({ member }) => member),
+      );
+    const count = /^ZPOP/.test(upper(name)) ? Number(first || 1) : 1;
+    const isAbove = (score: number): boolean => (first.startsWith('(') ? score > scoreOf(first) : score >= scoreOf(first));
+    const isBelow = (score: number): boolean => (second.startsWith('(') ? score < scoreOf(second) : score <= scoreOf(second));
+    switch (event) {
+      case 'zremrangebyscore':
+      case 'zrembyscore':
+        return remove(
+          'expired',
+          ranked.filter(({ score }) => isAbove(score) && isBelow(score)),
+        );
+      case 'zremrangebyrank':
+      case 'zrembyrank':
+        return remove('deleted', ranked.slice(Number(first), Number(second) + 1 || undefined));
+      case 'zpopmin':
+      case 'zpopmax':
+        return upper(name).includes('MPOP')
+          ? undefined
+          : remove('deleted', event === 'zpopmin' ? ranked.slice(0, count) : ranked.slice(-count));
+      default:
+        return undefined;
+    }
+  }
+
+  #addScores(words: readonly string[]): EntryChange[] {
+    const firstScore = words.findIndex((word) => !ZADD_OPTION.test(upper(word)));
+    const has = (option: string): boolean => words.slice(0, firstScore).some((word) => upper(word) === option);
+    return pairsOf(words.slice(firstScore)).flatMap(([word, member]) => {
+      const before = this.entries.get(member)?.score;
+      const score = scoreOf(word) + (has('INCR') ? (before ?? 0) : 0);
+      const isSkipped =
+        before === undefined ? has('XX') : has('NX') || score === before || (has('GT') && score < before) || (has('LT') && score > before);
+      return isSkipped ? [] : [this.#put(member, { score })];
+    });
+  }
+}
