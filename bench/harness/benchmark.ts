@@ -1,0 +1,141 @@
+/** What both benchmarks share: their options, the choice by name, and measurements that are made once. */
+import { availableParallelism } from 'node:os';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { Command as Program } from 'commander';
+import { wholeNumber } from '../../src/cli/options.ts';
+import { messageOf } from '../../src/model/errors.ts';
+import type { Worker } from './build-worker.ts';
+import { type Observation, observeHunt, observeRun } from './observation.ts';
+import { identifyBuild, invoke, ROOT } from './product.ts';
+import { type Command, type FindResult, type Result, readResults, storeResult } from './results.ts';
+
+export interface SharedFlags {
+  readonly for: string;
+  readonly sweepOnly?: true;
+  readonly parallel: number;
+  readonly jobs?: number;
+  readonly infra: string;
+  readonly again?: true;
+  readonly buildOnly?: true;
+  readonly pageOnly?: true;
+  readonly out?: string;
+}
+
+export const programFor = (suite: string): Program =>
+  new Program(`npm run bench:${suite} --`)
+    .argument('[names...]', 'what to measure; default: everything')
+    .option('--for <time>', 'how long a hunt lasts at most', '5m')
+    .option('--sweep-only', 'end each hunt after its sweep')
+    .option('--parallel <n>', 'commands at once', wholeNumber('--parallel'), 1)
+    .option('--jobs <n>', 'runs at once in each command', wholeNumber('--jobs'))
+    .option('--infra <where>', 'where the servers run', 'local')
+    .option('--again', 'repeat what has been measured with the same options')
+    .option('--build-only', 'build the workers, and end')
+    .option('--page-only', 'write the page from the stored results, and end')
+    .option('--out <folder>', 'keep the results and the page in this folder, and leave the repository unchanged');
+
+/** Prints an error as one line. */
+export const exitOnError = (main: Promise<unknown>): Promise<unknown> =>
+  main.catch((error: unknown) => {
+    console.error(messageOf(error));
+    process.exitCode = 1;
+  });
+
+/** The items that answer to any of the names, in the order of the names. */
+export const choose = <Item>(items: readonly Item[], names: readonly string[], namesOf: (item: Item) => readonly string[]): Item[] => {
+  const named = names.flatMap((name) => {
+    const matches = items.filter((item) => namesOf(item).includes(name));
+    if (matches.length === 0) throw new Error(`${name}: not one of ${[...new Set(items.flatMap(namesOf))].sort().join(', ')}`);
+    return matches;
+  });
+  return [...new Set(names.length === 0 ? items : named)];
+};
+
+export interface Measurement {
+  readonly subject: string;
+  readonly command: Command;
+  readonly on: string;
+  readonly worker: Worker;
+  readonly variants: readonly string[];
+  readonly scenarios?: string | undefined;
+  /** A hunt ends once it has written a find with one of these causes. */
+  readonly until?: readonly string[];
+}
+
+export class Benchmark {
+  readonly page: string;
+  /** Has the results, and the scenario files that the page cites. */
+  readonly folder: string;
+  readonly #runs: string;
+  readonly #flags: SharedFlags;
+  readonly #interruption = new AbortController();
+
+  constructor(suite: string, flags: SharedFlags) {
+    const out = flags.out === undefined ? undefined : resolve(flags.out);
+    this.folder = out ? join(out, suite) : join(ROOT, 'bench', suite);
+    this.page = join(out ?? join(ROOT, 'docs'), `${suite}.md`);
+    this.#runs = out ? this.folder : join(ROOT, '.redlock-chaos', 'bench', suite);
+    this.#flags = flags;
+  }
+
+  results(): FindResult {
+    return readResults(join(this.folder, 'results.jsonl'));
+  }
+
+  /** Where the command ran. */
+  runFolder({ subject, command }: Pick<Result, 'subject' | 'command'>): string {
+    return join(this.#runs, subject, command);
+  }
+
+  /** Works on `--parallel` items at once. Ctrl-C ends the work, and keeps what has been measured. */
+  async each<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
+    const { signal } = this.#interruption;
+    for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => this.#interruption.abort());
+    const queue = items.values();
+    const lanes = Array.from({ length: this.#flags.parallel }, async () => {
+      for (const item of queue) await work(item);
+    });
+    const failed = (await Promise.allSettled(lanes)).find((lane) => lane.status === 'rejected');
+    if (signal.aborted) process.exitCode = 130;
+    else if (failed) throw failed.reason;
+  }
+
+  /** Reuses a stored result with the same options and worker, even from another build. */
+  async measure(measurement: Measurement): Promise<Result> {
+    const { subject, command, on, worker, variants, until = [] } = measurement;
+    const { again, parallel } = this.#flags;
+    const options = this.#optionsOf(measurement);
+    const stored = again ? undefined : this.results()(subject, command);
+    if (stored && !stored.error && isDeepStrictEqual([stored.options, stored.on, stored.worker], [options, on, worker.digest])) return stored;
+    const [build, start] = [identifyBuild(), performance.now()];
+    const printed = await invoke({
+      args: [command, ...options, '--on', on, '--json', '--', worker.path, ...variants],
+      folder: this.runFolder(measurement),
+      hasSeenEnough: (progress) => until.some((cause) => progress.includes(`${cause}: wrote `)),
+      signal: this.#interruption.signal,
+    });
+    const took = Math.round(performance.now() - start);
+    const method = { options, on, worker: worker.digest, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };
+    const result: Result = { subject, command, ...method, took, ...observe(command, printed) };
+    storeResult(join(this.folder, 'results.jsonl'), result);
+    const causes = [...new Set(result.finds.map(({ cause }) => cause))].join(', ') || 'no find';
+    console.log(`${subject}, ${command}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`);
+    return result;
+  }
+
+  #optionsOf({ command, scenarios }: Measurement): string[] {
+    const { for: time, sweepOnly, infra, jobs } = this.#flags;
+    const own = command === 'hunt' ? ['--for', time, ...(sweepOnly ? ['--sweep-only'] : [])] : scenarios === undefined ? [] : [scenarios];
+    return [...own, '--seed', '1', '--infra', infra, ...(jobs === undefined ? [] : ['--jobs', String(jobs)])];
+  }
+}
+
+const observe = (command: Command, { stdout, stderr }: { stdout: string; stderr: string }): Observation & Pick<Result, 'error'> => {
+  if (stdout === '') return { finds: [], error: stderr.trim().split('\n').slice(-3).join(' ') };
+  try {
+    return (command === 'run' ? observeRun : observeHunt)(JSON.parse(stdout));
+  } catch (error) {
+    return { finds: [], error: messageOf(error) };
+  }
+};

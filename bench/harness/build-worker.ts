@@ -1,0 +1,179 @@
+/** Builds a worker of `bench/workers/` against one version of a library, which comes from its registry. */
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, extname, join, parse } from 'node:path';
+import { z } from 'zod';
+import { shellWords } from '../../src/report/text/shell-words.ts';
+
+const WORKERS = join(import.meta.dirname, '..', 'workers');
+const CACHE = join(homedir(), '.cache', 'redlock-chaos', 'bench');
+
+/** Old libraries need old runtimes, which come from conda-forge. */
+const OLD_RUNTIMES = {
+  'python-3.6': ['python=3.6.15', 'pip=21.3.1'],
+  'python-3.7': ['python=3.7', 'pip'],
+  'java-11': ['openjdk=11.0.30'],
+} as const;
+
+export const recipeSchema = z.strictObject({
+  /** Files of `bench/workers/<language>/`. The first is the program. */
+  sources: z.tuple([z.string()], z.string()),
+  /** A crate's features follow its name: `tokio+macros`. */
+  package: z.string(),
+  /** Further packages, with their versions. */
+  with: z.record(z.string(), z.string()).default({}),
+  runtime: z.enum(['python-3.6', 'python-3.7', 'java-11']).optional(),
+});
+export type Recipe = z.output<typeof recipeSchema>;
+
+export interface Worker {
+  /** An executable. Its arguments name variants. */
+  readonly path: string;
+  /** Changes with the sources and the packages. */
+  readonly digest: string;
+}
+
+interface Build {
+  readonly folder: string;
+  readonly sources: Recipe['sources'];
+  readonly packages: readonly (readonly [name: string, version: string])[];
+  /** The path of a program of the recipe's runtime, if it names one. */
+  readonly ofRuntime: (program: string) => string | undefined;
+}
+
+interface Language {
+  readonly folder: string;
+  /** The program protocol, which every worker gets. */
+  readonly protocol: readonly string[];
+  readonly install: (build: Build) => void;
+  /** @returns the command that starts the worker */
+  readonly compile: (build: Build) => readonly string[];
+}
+
+const run = (cwd: string, program: string, ...args: string[]): void => {
+  execFileSync('nice', ['-n', '15', program, ...args], { cwd, stdio: ['ignore', 2, 2], env: { ...process.env, GOWORK: 'off' } });
+};
+
+/** `python3` may be a version manager's shim, which would slow every start. */
+const pythonOf = ({ ofRuntime }: Build): string =>
+  ofRuntime('python') ?? execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim();
+
+const pomOf = ({ packages }: Build): string => {
+  const dependencies = packages.map(([name, version]) => {
+    const [group, artifact] = name.split(':');
+    return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`;
+  });
+  return `<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>worker</artifactId><version>1</version>
+<dependencies>${dependencies.join('\n')}</dependencies></project>`;
+};
+
+const LANGUAGES: Readonly<Record<string, Language>> = {
+  '.py': {
+    folder: 'python',
+    protocol: ['protocol.py'],
+    install: (build) => {
+      const pins = build.packages.map((pin) => pin.join('=='));
+      run(build.folder, pythonOf(build), '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '--target', '.', ...pins);
+    },
+    // -S hides the machine's own packages.
+    compile: (build) => [pythonOf(build), '-S', join(build.folder, build.sources[0])],
+  },
+  '.mjs': {
+    folder: 'node',
+    protocol: ['protocol.mjs'],
+    install: ({ folder, packages }) => {
+      writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: Object.fromEntries(packages) }));
+      run(folder, 'npm', 'install', '--loglevel=error', '--no-audit', '--no-fund', '--ignore-scripts');
+    },
+    compile: ({ folder, sources }) => [process.execPath, join(folder, sources[0])],
+  },
+  '.go': {
+    folder: 'go',
+    protocol: ['protocol.go'],
+    install: ({ folder, packages }) =>
+      writeFileSync(join(folder, 'go.mod'), `module worker\n\ngo 1.26\n\n${packages.map((pin) => `require ${pin.join(' ')}\n`).join('')}`),
+    compile: ({ folder, sources }) => {
+      run(folder, 'go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'program', ...sources);
+      return [join(folder, 'program')];
+    },
+  },
+  '.java': {
+    folder: 'java',
+    protocol: ['Protocol.java', 'Asker.java'],
+    install: (build) => {
+      writeFileSync(join(build.folder, 'pom.xml'), pomOf(build));
+      const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+      run(build.folder, 'mvn', '--batch-mode', '--quiet', goal, '-DoutputDirectory=lib');
+    },
+    compile: ({ folder, sources, ofRuntime }) => {
+      run(folder, ofRuntime('javac') ?? 'javac', '-proc:none', '-cp', 'lib/*', '-d', 'classes', ...sources);
+      const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx128m'];
+      return [ofRuntime('java') ?? 'java', ...quickStart, '-cp', `${folder}/classes:${folder}/lib/*`, parse(sources[0]).name];
+    },
+  },
+  '.rs': {
+    folder: 'rust',
+    protocol: [],
+    install: ({ folder, sources, packages }) => {
+      const dependencies = packages.map(([spec, version]) => {
+        const [name, ...features] = spec.split('+');
+        return `${name} = { version = "=${version}", features = ${JSON.stringify(features)} }\n`;
+      });
+      const head = `[package]\nname = "program"\nedition = "2021"\n[[bin]]\nname = "program"\npath = "${sources[0]}"\n`;
+      writeFileSync(join(folder, 'Cargo.toml'), `${head}[profile.dev]\ndebug = false\n[dependencies]\n${dependencies.join('')}`);
+    },
+    compile: ({ folder }) => {
+      run(folder, 'cargo', 'build', '--quiet', '--target-dir', 'target');
+      return [join(folder, 'target', 'debug', 'program')];
+    },
+  },
+};
+
+const digestOf = (inputs: unknown): string => createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
+
+/** Skips a step whose stamp has this digest. An interrupted step leaves no stamp. */
+const once = (stamp: string, digest: string, step: () => void): void => {
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return;
+  rmSync(stamp, { force: true });
+  step();
+  writeFileSync(stamp, digest);
+};
+
+const installRuntime = (runtime: keyof typeof OLD_RUNTIMES): string => {
+  const prefix = join(CACHE, runtime);
+  const packages = OLD_RUNTIMES[runtime];
+  once(join(prefix, '.installed'), digestOf(packages), () => {
+    rmSync(prefix, { recursive: true, force: true });
+    run(CACHE, 'micromamba', 'create', '--quiet', '--yes', '--prefix', prefix, '--override-channels', '-c', 'conda-forge', ...packages);
+  });
+  return prefix;
+};
+
+export const buildWorker = (recipe: Recipe, version: string): Worker => {
+  const [program] = recipe.sources;
+  const language = LANGUAGES[extname(program)];
+  if (!language) throw new Error(`${program}: a worker ends in ${Object.keys(LANGUAGES).join(', ')}`);
+  const sources: Recipe['sources'] = [...recipe.sources, ...language.protocol];
+  const originals = sources.map((source) => join(WORKERS, language.folder, source));
+  const packages = [[recipe.package, version] as const, ...Object.entries(recipe.with)];
+  const installed = digestOf([packages, recipe.runtime]);
+  const digest = digestOf([installed, originals.map((file) => readFileSync(file, 'utf8'))]);
+  const folder = join(CACHE, `${recipe.package.replace(/^@|\+.*/g, '').replace(/[/:]/g, '-')}-${version}`, parse(program).name);
+  const path = join(folder, 'worker');
+  once(join(folder, '.compiled'), digest, () => {
+    console.error(`building ${program} with ${recipe.package} ${version}`);
+    mkdirSync(CACHE, { recursive: true });
+    const prefix = recipe.runtime && installRuntime(recipe.runtime);
+    const build = { folder, sources, packages, ofRuntime: (name: string) => prefix && join(prefix, 'bin', name) };
+    once(join(folder, '.installed'), installed, () => {
+      rmSync(folder, { recursive: true, force: true });
+      mkdirSync(folder, { recursive: true });
+      language.install(build);
+    });
+    for (const file of originals) copyFileSync(file, join(folder, basename(file)));
+    writeFileSync(path, `#!/bin/sh\nexec ${shellWords(language.compile(build))} "$@"\n`, { mode: 0o755 });
+  });
+  return { path, digest };
+};

@@ -1,0 +1,126 @@
+/** Renders `docs/libraries.md`. Every statement about a library comes from a stored result. */
+import { BREACHES, type BreachName, PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
+import { grouped } from '../../src/model/grouped.ts';
+import { code, methodsOf, table } from '../harness/markdown.ts';
+import type { Find } from '../harness/observation.ts';
+import type { Result } from '../harness/results.ts';
+import type { Findings } from './findings.ts';
+import type { Row } from './libraries.ts';
+
+const COLUMNS: Readonly<Record<PrecautionName, string>> = {
+  'no-renewal': 'renews its lease',
+  'no-validity-check': 'checks the time left',
+  'no-lost-signal': 'signals a loss',
+};
+const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
+
+const INTRODUCTION = `Each library ran in a small [worker](../bench/workers), written as its README shows it, and again with the setting that adds a precaution.
+These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.`;
+
+const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that no run decided it.
+*Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;
+
+const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes this page. It has the [needs and options](real-bugs.md#run-it) of the other benchmark.
+To compare your own candidates in one table: \`npx redlock-chaos run --lock ./a.mjs,./b.mjs\`.`;
+
+const titleOf = ({ library }: Row): string => `${library.title} ${library.version}`;
+const showCommand = (row: Row, scenario: string): string => `\`npm run bench:libraries -- ${row.name} --show ${scenario}\``;
+const isMeasured = ({ results }: Findings): boolean => results.some(({ error }) => error === undefined);
+
+const effortOf = ({ command, error, scenarios, sweep, runs }: Result): string => {
+  if (error !== undefined) return `\`${command}\` ended with an error`;
+  if (scenarios) return `${scenarios.length} scenarios`;
+  return sweep ? `${sweep.tried} of ${sweep.trials} faults` : `${runs} runs of a hunt`;
+};
+
+const cellsOf = (findings: Findings): string[] => {
+  const { row, results, bugs, otherFinds, lacks, takes } = findings;
+  const causes = code([...bugs, ...otherFinds].map(({ cause }) => cause));
+  return [
+    `${titleOf(row)}${row.variant ? `, *${row.variant}*` : ''}`,
+    row.library.language,
+    row.on,
+    isMeasured(findings) ? causes || 'none found' : '–',
+    ...Object.keys(COLUMNS).map((name) => (lacks.some(({ cause }) => cause === name) ? 'no' : takes.includes(name) ? 'yes' : '–')),
+    results.map(effortOf).join(', '),
+  ];
+};
+
+/** Fewer bugs come first, then more precautions, then fewer other failures. */
+const byMerit = (one: Findings, other: Findings): number =>
+  one.bugs.length - other.bugs.length ||
+  other.takes.length - one.takes.length ||
+  one.lacks.length - other.lacks.length ||
+  one.otherFailures.length + one.otherFinds.length - other.otherFailures.length - other.otherFinds.length;
+
+const candidateInWords = ({ row, bugs, takes, lacks }: Findings): string =>
+  [
+    `- **${titleOf(row)}**: ${row.library.usage}${row.setting ? `, with ${row.setting}` : ''}.`,
+    bugs.length === 0 ? 'No bug was found.' : `Bugs: ${code(bugs.map(({ cause }) => cause))}.`,
+    ...(takes.length > 0 ? [`It ${takes.map(precautionOf).join(' and ')}.`] : []),
+    ...lacks.map(({ cause }) => `${PRECAUTIONS[cause as PrecautionName]}.`),
+  ].join(' ');
+
+const pythonOnSentinel = (all: readonly Findings[]): string[] => {
+  const candidates = all.filter((one) => one.row.library.language === 'Python' && one.row.on === 'sentinel' && isMeasured(one));
+  const bestOfEach = [...grouped(candidates.toSorted(byMerit), ({ row }) => row.library.name).values()].flatMap(([best]) => best ?? []);
+  const [first] = bestOfEach;
+  if (!first) return [];
+  const leaders = bestOfEach.filter((one) => byMerit(one, first) === 0).map(({ row }) => `**${row.library.title}**`);
+  const lost = candidates.filter(({ limits }) => limits.includes('failover'));
+  const caveat = `A failover lost the lock in ${lost.length} of these ${candidates.length} configurations. If two holders can damage your data, [do not lock on Sentinel](which-lock.md#not-sentinel).`;
+  return [
+    '## Python on Sentinel',
+    `Take ${leaders.join(' or ')}, set up as below. The list has each library's best setting, sorted by bugs and then by precautions.`,
+    bestOfEach.map(candidateInWords).join('\n'),
+    ...(lost.length > 0 ? [caveat] : []),
+  ];
+};
+
+const rowInWords = (findings: Findings): string => {
+  const { row, bugs, otherFinds, lacks, limits, otherFailures, undecided } = findings;
+  const shown = (text: string, { scenario }: Find) => `${text}: ${showCommand(row, scenario)}`;
+  const listed = (title: string, names: readonly string[]) => (names.length > 0 ? [`${title}: ${code(names)}.`] : []);
+  const rest = [...listed('Failed without a named cause', otherFailures), ...listed('Limits of every lock there', limits), ...listed('Not decided', undecided)];
+  const lines = [
+    ...bugs.map((find) => shown(`**Bug.** ${BREACHES[find.cause as BreachName].title}`, find)),
+    ...otherFinds.map((find) => shown(`A hunt found \`${find.cause}\`, and named no broken duty`, find)),
+    ...lacks.map((find) => shown(PRECAUTIONS[find.cause as PrecautionName], find)),
+    ...(rest.length > 0 ? [rest.join(' ')] : []),
+  ];
+  const head = `- On \`${row.on}\`${row.setting ? `, *${row.variant}*: with ${row.setting}` : ''}.`;
+  if (lines.length === 0) return `${head} ${isMeasured(findings) ? 'Nothing failed.' : 'No command gave a result.'}`;
+  return [head, ...lines.map((line) => `  - ${line}`)].join('\n');
+};
+
+const libraryInWords = (rows: readonly Findings[]): string[] =>
+  rows
+    .slice(0, 1)
+    .flatMap(({ row }) => [
+      `### ${titleOf(row)}`,
+      `The worker uses ${row.library.usage}.${row.library.note ? ` ${row.library.note}` : ''}`,
+      rows.map(rowInWords).join('\n'),
+    ]);
+
+export const renderPage = (findings: readonly Findings[]): string => {
+  const all = findings.filter(({ results }) => results.length > 0);
+  const methods = methodsOf(all.flatMap(({ results }) => results));
+  const sections = [
+    '# Lock libraries',
+    INTRODUCTION,
+    ...pythonOnSentinel(all),
+    '## Results',
+    table(
+      ['library', 'language', 'servers', 'bugs', ...Object.values(COLUMNS), 'tried', 'method'],
+      all.map((one) => [...cellsOf(one), methods.numbersOf(one.results)]),
+    ),
+    LEGEND,
+    '## Each library',
+    'Run the commands in a clone, after `npm install`.',
+    ...[...grouped(all, ({ row }) => row.library.name).values()].flatMap(libraryInWords),
+    '## Methods',
+    methods.list,
+    REPEAT,
+  ];
+  return `${sections.join('\n\n')}\n`;
+};

@@ -1,0 +1,50 @@
+/** `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and writes the tables of `docs/real-bugs.md`. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Benchmark, choose, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+import { buildWorker } from '../harness/build-worker.ts';
+import { ROOT } from '../harness/product.ts';
+import { type Bug, readBugs } from './bugs.ts';
+import { commandsOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
+import { renderResults, withResults } from './tables.ts';
+
+interface Flags extends SharedFlags {
+  readonly firstOnly?: true;
+  readonly missed?: true;
+}
+
+const versionsOf = (bug: Bug) => {
+  const built = (recipe: Bug['worker'], version: string) => ({ subject: subjectOf(bug, version), worker: buildWorker(recipe, version) });
+  return { bug, buggy: built(bug.worker, bug.buggy), fixed: bug.fixed && built(bug.fixedWorker ?? bug.worker, bug.fixed) };
+};
+
+const main = async (names: readonly string[], flags: Flags): Promise<void> => {
+  const bugs = readBugs();
+  const benchmark = new Benchmark('real-bugs', flags);
+  const isWanted = (bug: Bug) => !flags.pageOnly && !(flags.missed && outcomeOf(bug, benchmark.results()).status === 'found');
+  const chosen = choose(bugs, names, ({ name, group }) => [name, group]).filter(isWanted);
+  const built = chosen.map(versionsOf);
+  if (flags.buildOnly) return;
+  await benchmark.each(built, async ({ bug, buggy, fixed }) => {
+    for (const command of commandsOf(bug).slice(0, flags.firstOnly ? 1 : 2)) {
+      const shared = { command, on: bug.on, variants: bug.variants, until: bug.causes };
+      if (!trueCauseIn(bug, await benchmark.measure({ ...shared, ...buggy }))) continue;
+      if (!fixed || !trueCauseIn(bug, await benchmark.measure({ ...shared, ...fixed }))) break;
+    }
+    console.log(`${bug.name}: ${outcomeOf(bug, benchmark.results()).status}`);
+  });
+  const results = renderResults(bugs, benchmark.results());
+  mkdirSync(benchmark.folder, { recursive: true });
+  writeFileSync(benchmark.page, withResults(readFileSync(join(ROOT, 'docs', 'real-bugs.md'), 'utf8'), results));
+  console.log([...(results.match(/(?<=^## ).* found$/gm) ?? []), `wrote ${benchmark.page}`].join('\n'));
+};
+
+await exitOnError(
+  programFor('real-bugs')
+    .description('A name is a bug, or the group known or unseen.')
+    .option('--first-only', "after a miss, do not try the other of hunt and run")
+    .option('--missed', 'leave out the bugs that have been found, with whatever options')
+    .action(main)
+    .parseAsync(),
+
+);

@@ -1,0 +1,55 @@
+/** Renders the results for `docs/real-bugs.md`. */
+import { code, methodsOf, table } from '../harness/markdown.ts';
+import type { FindResult } from '../harness/results.ts';
+import { type Bug, counts, GROUPS } from './bugs.ts';
+import { type Outcome, outcomeOf } from './outcome.ts';
+
+const MARKED = /(?<=<!-- results -->\n).*(?=<!-- end of results -->)/s;
+
+const TITLES = { known: 'Known bugs', unseen: 'Unseen bugs' } as const;
+
+const inWords = ({ status, results, find }: Outcome): string => {
+  const [buggy] = results;
+  if (find && buggy) {
+    const seconds = Math.ceil((find.after ?? buggy.took) / 1000);
+    const how = buggy.command === 'hunt' ? `\`hunt\`, after ${seconds} s` : `\`run\`, in \`${find.scenario}\``;
+    return status === 'found' ? `**found** by ${how}` : `seen by ${how}; ${status}`;
+  }
+  const others = results.flatMap(({ finds }) => finds.map(({ cause }) => cause));
+  const sweep = results.find(({ sweep }) => sweep)?.sweep;
+  return [
+    status === 'missed' ? `missed by ${code(results.map(({ command }) => command))}` : status,
+    ...(sweep ? [`${sweep.tried} of ${sweep.trials} faults tried`] : []),
+    ...(others.length > 0 ? [`it reported ${code(others)}`] : []),
+  ].join('; ');
+};
+
+export const renderResults = (bugs: readonly Bug[], stored: FindResult): string => {
+  const rows = bugs.map((bug) => ({ bug, outcome: outcomeOf(bug, stored) }));
+  const methods = methodsOf(rows.flatMap(({ outcome }) => outcome.results));
+  const sections = GROUPS.flatMap((group) => {
+    const members = rows.filter(({ bug }) => bug.group === group);
+    // An unseen bug stays out of the page until it has been run.
+    if (members.every(({ outcome }) => outcome.status === 'not run')) return [];
+    const counted = members.filter(({ bug }) => counts(bug));
+    const found = counted.filter(({ outcome }) => outcome.status === 'found');
+    const cells = members.map(({ bug, outcome }) => [
+      `\`${bug.name}\``,
+      `${bug.library} ${bug.buggy} → ${bug.fixed ?? 'no fix'}`,
+      `${bug.bug}${bug.report ? ` ([report](${bug.report}))` : ''}`,
+      `${code(bug.causes)}${counts(bug) ? '' : ' (a precaution; does not count)'}`,
+      inWords(outcome),
+      methods.numbersOf(outcome.results),
+    ]);
+    return [
+      `## ${TITLES[group]}: ${found.length} of ${counted.length} found`,
+      table(['name', 'library', 'bug', 'true cause', 'result', 'method'], cells),
+    ];
+  });
+  return sections.length === 0 ? 'No results are stored.' : [...sections, '## Methods', methods.list].join('\n\n');
+};
+
+export const withResults = (page: string, results: string): string => {
+  if (!MARKED.test(page)) throw new Error('docs/real-bugs.md lacks the markers around its results');
+  return page.replace(MARKED, () => `${results}\n`);
+};

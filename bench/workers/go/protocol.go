@@ -1,0 +1,90 @@
+// The program protocol for the Go workers. Like a service, a worker logs an error and lives on.
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"log"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+)
+
+var (
+	key        = os.Getenv("LOCK_KEY")
+	lease      = time.Duration(must(strconv.Atoi(os.Getenv("LOCK_TTL_MS")))) * time.Millisecond
+	orders     = make(chan struct{})
+	hasEntered bool
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
+
+func variant(name string) bool { return slices.Contains(os.Args[1:], name) }
+
+// work is the critical section. It ends early if lost, which may be nil, becomes ready.
+func work(lost <-chan struct{}) { hold(lost, nil) }
+
+func hold(lost, renewed <-chan struct{}) {
+	hasEntered = true
+	fmt.Println("enter", key)
+	for {
+		select {
+		case <-orders:
+			return
+		case <-renewed:
+			fmt.Println("renewed", key)
+		case <-lost:
+			fmt.Println("lost", key)
+			lost, renewed = nil, nil
+		}
+	}
+}
+
+// workRenewing calls renew three times in a lease, and stops the work if that fails.
+func workRenewing(renew func() error) {
+	done, lost, renewed := make(chan struct{}), make(chan struct{}), make(chan struct{}, 1)
+	defer close(done)
+	go func() {
+		for ticks := time.Tick(lease / 3); ; {
+			select {
+			case <-done:
+				return
+			case <-ticks:
+			}
+			if err := renew(); err != nil {
+				log.Print(err)
+				close(lost)
+				return
+			}
+			renewed <- struct{}{}
+		}
+	}()
+	hold(lost, renewed)
+}
+
+// serve repeats turn, which takes the lock, calls work, and releases the lock.
+func serve(turn func() error) {
+	go func() {
+		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+			orders <- struct{}{}
+		}
+		os.Exit(0)
+	}()
+	for {
+		hasEntered = false
+		fmt.Println("try", key)
+		<-orders
+		if err := turn(); err != nil {
+			log.Print(err)
+		}
+		if !hasEntered {
+			fmt.Println("refused", key)
+		}
+	}
+}

@@ -1,0 +1,15 @@
+"""python-redis-lock with `expire`. `renewing` adds `auto_renewal`."""
+import redis.sentinel
+import redis_lock
+from protocol import KEY, VARIANTS, WHOLE_SECONDS, serve, work
+from redis_client import connect
+
+client = connect(redis)
+
+
+def turn():
+    with redis_lock.Lock(client, KEY, expire=WHOLE_SECONDS, auto_renewal="renewing" in VARIANTS):
+        work()
+
+
+serve(turn)
