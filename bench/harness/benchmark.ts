@@ -107,7 +107,8 @@ export class Benchmark {
     const { again, parallel } = this.#flags;
     const options = this.#optionsOf(measurement);
     const stored = again ? undefined : this.results()(subject, command);
-    if (stored && !stored.error && isDeepStrictEqual([stored.options, stored.on, stored.worker], [options, on, worker.digest])) return stored;
+    if (stored && !stored.error && isDeepStrictEqual([stored.options, stored.on, stored.worker], [options, on, worker.digest]))
+      return stored;
     const [build, start] = [identifyBuild(), performance.now()];
     const printed = await invoke({
       args: [command, ...options, '--on', on, '--json', '--', worker.path, ...variants],

@@ -2,8 +2,8 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
 import { homedir } from 'node:os';
+import { delimiter, dirname, join, resolve } from 'node:path';
 
 export const ROOT = join(import.meta.dirname, '..', '..');
 const CLI = resolve(process.env.REDLOCK_CHAOS_CLI ?? join(ROOT, 'dist', 'bin', 'redlock-chaos.js'));

@@ -48,7 +48,9 @@ export const findingsOf = (row: Row, stored: FindResult): Findings => {
     otherFinds: finds.filter(({ cause }) => !(cause in BREACHES || cause in PRECAUTIONS)),
     lacks,
     takes: Object.entries(SCENARIO_FOR)
-      .filter(([name, test]) => withVerdict('holds').some(({ scenario }) => scenario === test) && !lacks.some(({ cause }) => cause === name))
+      .filter(
+        ([name, test]) => withVerdict('holds').some(({ scenario }) => scenario === test) && !lacks.some(({ cause }) => cause === name),
+      )
       .map(([name]) => name),
     limits: unnamed.filter(({ isLimit }) => isLimit).map(({ scenario }) => scenario),
     otherFailures: unnamed.filter(({ isLimit }) => !isLimit).map(({ scenario }) => scenario),

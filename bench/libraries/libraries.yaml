@@ -2,57 +2,61 @@
 - name: redis-py
   title: redis-py
   language: Python
-  version: '8.2.1'
+  version: "8.2.1"
   worker: { sources: [redis_py_worker.py, redis_client.py], package: redis }
-  usage: '`with client.lock(name, timeout=…)`'
+  usage: "`with client.lock(name, timeout=…)`"
   rows:
     - { on: single }
     - { on: sentinel }
-    - { on: sentinel, variant: renewing, setting: '`socket_timeout`, and a thread that calls `reacquire()` and stops the work if that fails' }
+    - {
+        on: sentinel,
+        variant: renewing,
+        setting: "`socket_timeout`, and a thread that calls `reacquire()` and stops the work if that fails",
+      }
 
 - name: redis-py-asyncio
   title: redis-py (asyncio)
   language: Python
-  version: '8.2.1'
+  version: "8.2.1"
   worker: { sources: [redis_py_asyncio_worker.py, redis_client.py], package: redis }
-  usage: '`async with client.lock(name, timeout=…)`'
+  usage: "`async with client.lock(name, timeout=…)`"
   rows:
     - { on: single }
     - { on: sentinel }
-    - { on: sentinel, variant: renewing, setting: '`socket_timeout`, and a task that calls `reacquire()` and stops the work if that fails' }
+    - { on: sentinel, variant: renewing, setting: "`socket_timeout`, and a task that calls `reacquire()` and stops the work if that fails" }
     - { on: single, variant: threads, program: redis_py_asyncio_tasks.py, setting: two tasks that share one `Lock` }
 
 - name: python-redis-lock
   title: python-redis-lock
   language: Python
-  version: '4.0.1'
-  worker: { sources: [python_redis_lock_worker.py, redis_client.py], package: python-redis-lock, with: { redis: '8.2.1' } }
-  usage: '`with Lock(client, name, expire=…)`'
+  version: "4.0.1"
+  worker: { sources: [python_redis_lock_worker.py, redis_client.py], package: python-redis-lock, with: { redis: "8.2.1" } }
+  usage: "`with Lock(client, name, expire=…)`"
   rows:
     - { on: single }
     - { on: sentinel }
-    - { on: sentinel, variant: renewing, setting: '`auto_renewal=True`' }
+    - { on: sentinel, variant: renewing, setting: "`auto_renewal=True`" }
 
 - name: pottery
   title: pottery
   language: Python
-  version: '3.0.1'
-  worker: { sources: [pottery_worker.py, redis_client.py], package: pottery, with: { redis: '8.2.1' } }
-  usage: '`with Redlock(key=…, masters=…, auto_release_time=…)`'
+  version: "3.0.1"
+  worker: { sources: [pottery_worker.py, redis_client.py], package: pottery, with: { redis: "8.2.1" } }
+  usage: "`with Redlock(key=…, masters=…, auto_release_time=…)`"
   note: Under Sentinel, the primary is its only master.
   rows:
     - { on: independent }
     - { on: sentinel }
     - on: sentinel
       variant: renewing
-      setting: '`socket_timeout`, a high `num_extensions`, and a thread that calls `extend()` and stops the work if that fails'
+      setting: "`socket_timeout`, a high `num_extensions`, and a thread that calls `extend()` and stops the work if that fails"
 
 - name: kazoo
   title: kazoo
   language: Python
-  version: '2.11.0'
+  version: "2.11.0"
   worker: { sources: [kazoo_worker.py], package: kazoo }
-  usage: '`with client.Lock(path)`'
+  usage: "`with client.Lock(path)`"
   rows:
     - { on: zookeeper-single }
     - { on: zookeeper-single, variant: listening, setting: a state listener that stops the work }
@@ -60,30 +64,30 @@
 - name: redlock
   title: redlock
   language: JavaScript
-  version: '5.0.0-beta.2'
-  worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: redlock, with: { ioredis: '5.11.1' } }
-  usage: '`acquire()` and `release()`'
+  version: "5.0.0-beta.2"
+  worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: redlock, with: { ioredis: "5.11.1" } }
+  usage: "`acquire()` and `release()`"
   note: Its README describes this beta. The last stable release is 4.2.0.
   rows:
     - { on: independent }
-    - { on: independent, variant: using, setting: '`using()`, and its signal' }
+    - { on: independent, variant: using, setting: "`using()`, and its signal" }
 
 - name: sesamecare-redlock
-  title: '@sesamecare-oss/redlock'
+  title: "@sesamecare-oss/redlock"
   language: JavaScript
-  version: '1.4.0'
-  worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: '@sesamecare-oss/redlock', with: { ioredis: '5.11.1' } }
-  usage: '`acquire()` and `release()`'
+  version: "1.4.0"
+  worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: "@sesamecare-oss/redlock", with: { ioredis: "5.11.1" } }
+  usage: "`acquire()` and `release()`"
   rows:
     - { on: independent }
-    - { on: independent, variant: using, setting: '`using()`, and its signal' }
+    - { on: independent, variant: using, setting: "`using()`, and its signal" }
 
 - name: redis-semaphore
   title: redis-semaphore
   language: JavaScript
-  version: '5.8.0'
-  worker: { sources: [redis-semaphore.mjs, ioredis-clients.mjs], package: redis-semaphore, with: { ioredis: '5.11.1' } }
-  usage: '`Mutex` on one Redis and `RedlockMutex` on several, with `onLockLost`'
+  version: "5.8.0"
+  worker: { sources: [redis-semaphore.mjs, ioredis-clients.mjs], package: redis-semaphore, with: { ioredis: "5.11.1" } }
+  usage: "`Mutex` on one Redis and `RedlockMutex` on several, with `onLockLost`"
   rows:
     - { on: single }
     - { on: independent }
@@ -91,19 +95,19 @@
 - name: redlock-universal
   title: redlock-universal
   language: JavaScript
-  version: '0.8.5'
-  worker: { sources: [redlock-universal.mjs, ioredis-clients.mjs], package: redlock-universal, with: { ioredis: '5.11.1' } }
-  usage: '`createRedlock()`, `acquire()` and `release()`'
+  version: "0.8.5"
+  worker: { sources: [redlock-universal.mjs, ioredis-clients.mjs], package: redlock-universal, with: { ioredis: "5.11.1" } }
+  usage: "`createRedlock()`, `acquire()` and `release()`"
   rows:
     - { on: independent }
-    - { on: independent, variant: using, setting: '`using()`, and its signal' }
+    - { on: independent, variant: using, setting: "`using()`, and its signal" }
 
 - name: node-etcd3
   title: etcd3
   language: JavaScript
-  version: '1.1.2'
-  worker: { sources: [etcd3.mjs], package: etcd3, with: { '@grpc/grpc-js': '1.14.7' } }
-  usage: '`client.lock(name).do(…)`'
+  version: "1.1.2"
+  worker: { sources: [etcd3.mjs], package: etcd3, with: { "@grpc/grpc-js": "1.14.7" } }
+  usage: "`client.lock(name).do(…)`"
   rows:
     - { on: etcd-single }
     - { on: etcd-single, variant: election, setting: "`election()`, and the campaign's `error` event" }
@@ -112,8 +116,13 @@
   title: redsync
   language: Go
   version: v4.18.1
-  worker: { sources: [redsync.go, redsync-pool-v9.go], package: github.com/go-redsync/redsync/v4, with: { github.com/redis/go-redis/v9: v9.24.1 } }
-  usage: '`Lock()` and `Unlock()`'
+  worker:
+    {
+      sources: [redsync.go, redsync-pool-v9.go],
+      package: github.com/go-redsync/redsync/v4,
+      with: { github.com/redis/go-redis/v9: v9.24.1 },
+    }
+  usage: "`Lock()` and `Unlock()`"
   rows:
     - { on: independent }
     - { on: independent, variant: renewing, setting: a goroutine that calls `Extend()` and stops the work if that fails }
@@ -123,7 +132,7 @@
   language: Go
   version: v0.10.0
   worker: { sources: [redislock.go], package: github.com/bsm/redislock, with: { github.com/redis/go-redis/v9: v9.24.1 } }
-  usage: '`Obtain()` and `Release()`'
+  usage: "`Obtain()` and `Release()`"
   rows:
     - { on: single }
     - { on: single, variant: renewing, setting: a goroutine that calls `Refresh()` and stops the work if that fails }
@@ -133,7 +142,7 @@
   language: Go
   version: v1.0.80
   worker: { sources: [rueidislock.go], package: github.com/redis/rueidis }
-  usage: '`WithContext()` with `KeyMajority: 1`; the work stops when the context ends'
+  usage: "`WithContext()` with `KeyMajority: 1`; the work stops when the context ends"
   rows:
     - { on: single }
 
@@ -142,7 +151,7 @@
   language: Go
   version: v3.7.5
   worker: { sources: [etcd.go, etcd-imports-new.go], package: go.etcd.io/etcd/client/v3 }
-  usage: '`Mutex`, with a session for each turn'
+  usage: "`Mutex`, with a session for each turn"
   rows:
     - { on: etcd-single }
     - { on: etcd-single, variant: listening, setting: work that stops at `session.Done()` }
@@ -152,7 +161,7 @@
   language: Go
   version: v1.0.4
   worker: { sources: [zookeeper.go], package: github.com/go-zookeeper/zk }
-  usage: '`Lock()`, and `Unlock()` until it succeeds'
+  usage: "`Lock()`, and `Unlock()` until it succeeds"
   rows:
     - { on: zookeeper-single }
     - { on: zookeeper-single, variant: listening, setting: work that stops at `StateDisconnected` }
@@ -162,7 +171,7 @@
   language: Go
   version: v1.34.5
   worker: { sources: [consul.go], package: github.com/hashicorp/consul/api }
-  usage: '`LockOpts()` with a lock delay of 1 s; the work stops when the channel closes'
+  usage: "`LockOpts()` with a lock delay of 1 s; the work stops when the channel closes"
   note: This is the newest release that builds with Go 1.26.8.
   rows:
     - { on: consul-single }
@@ -172,7 +181,7 @@
   language: Go
   version: v0.37.4
   worker: { sources: [client-go.go], package: k8s.io/client-go }
-  usage: '`leaderelection` with `ReleaseOnCancel`; the work stops when the context ends'
+  usage: "`leaderelection` with `ReleaseOnCancel`; the work stops when the context ends"
   note: This is the newest release that builds with Go 1.26.8. Its documentation says that it does not guarantee a single leader.
   rows:
     - { on: kubernetes }
@@ -180,21 +189,21 @@
 - name: redisson
   title: Redisson
   language: Java
-  version: '4.8.0'
-  worker: { sources: [RedissonWorker.java], package: 'org.redisson:redisson', with: { 'org.slf4j:slf4j-simple': '2.0.17' } }
-  usage: '`RLock.lock()`, with its watchdog'
+  version: "4.8.0"
+  worker: { sources: [RedissonWorker.java], package: "org.redisson:redisson", with: { "org.slf4j:slf4j-simple": "2.0.17" } }
+  usage: "`RLock.lock()`, with its watchdog"
   rows:
     - { on: single }
     - { on: sentinel }
-    - { on: single, variant: fenced, program: RedissonFencedWorker.java, setting: '`RFencedLock`, and a resource that checks its token' }
+    - { on: single, variant: fenced, program: RedissonFencedWorker.java, setting: "`RFencedLock`, and a resource that checks its token" }
     - { on: single, variant: threads, setting: two threads that may be interrupted }
 
 - name: curator
   title: Curator
   language: Java
-  version: '5.9.0'
-  worker: { sources: [CuratorWorker.java], package: 'org.apache.curator:curator-recipes', with: { 'org.slf4j:slf4j-simple': '1.7.36' } }
-  usage: '`InterProcessMutex`'
+  version: "5.9.0"
+  worker: { sources: [CuratorWorker.java], package: "org.apache.curator:curator-recipes", with: { "org.slf4j:slf4j-simple": "1.7.36" } }
+  usage: "`InterProcessMutex`"
   rows:
     - { on: zookeeper-single }
     - { on: zookeeper-single, variant: listening, setting: a `ConnectionStateListener` that stops the work }
@@ -203,12 +212,12 @@
 - name: shedlock
   title: ShedLock
   language: Java
-  version: '7.10.1'
+  version: "7.10.1"
   worker:
     sources: [ShedLockWorker.java]
-    package: 'net.javacrumbs.shedlock:shedlock-provider-jdbc-template'
-    with: { 'org.postgresql:postgresql': '42.7.8', 'org.slf4j:slf4j-simple': '2.0.17' }
-  usage: '`JdbcTemplateLockProvider` with `usingDbTime()`'
+    package: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"
+    with: { "org.postgresql:postgresql": "42.7.8", "org.slf4j:slf4j-simple": "2.0.17" }
+  usage: "`JdbcTemplateLockProvider` with `usingDbTime()`"
   note: Its `KeepAliveLockProvider` renews only leases of 30 s or more, and was not run.
   rows:
     - { on: postgresql-single }
@@ -216,21 +225,21 @@
 - name: spring-integration
   title: Spring Integration
   language: Java
-  version: '7.2.1'
+  version: "7.2.1"
   worker:
     sources: [SpringWorker.java]
-    package: 'org.springframework.integration:spring-integration-redis'
-    with: { 'io.lettuce:lettuce-core': '7.8.0.RELEASE' }
-  usage: '`RedisLockRegistry`, through Lettuce'
+    package: "org.springframework.integration:spring-integration-redis"
+    with: { "io.lettuce:lettuce-core": "7.8.0.RELEASE" }
+  usage: "`RedisLockRegistry`, through Lettuce"
   rows:
     - { on: single }
-    - { on: single, variant: renewing, program: SpringRenewingWorker.java, setting: '`setRenewalTaskScheduler()`' }
+    - { on: single, variant: renewing, program: SpringRenewingWorker.java, setting: "`setRenewalTaskScheduler()`" }
 
 - name: rslock
   title: rslock
   language: Rust
-  version: '0.10.0'
-  worker: { sources: [rslock.rs], package: rslock+tokio-comp, with: { tokio+macros+rt-multi-thread: '1.55.0' } }
-  usage: '`LockManager::lock()` and `unlock()`'
+  version: "0.10.0"
+  worker: { sources: [rslock.rs], package: rslock+tokio-comp, with: { tokio+macros+rt-multi-thread: "1.55.0" } }
+  usage: "`LockManager::lock()` and `unlock()`"
   rows:
     - { on: independent }

@@ -30,11 +30,16 @@ const keepFinds = (benchmark: Benchmark, row: Row, hunt: Result): void => {
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const rows = readRows();
   const chosen = flags.pageOnly ? [] : choose(rows, names, ({ name, group, library }) => [name, group, library.name]);
-  const built = chosen.map((row) => ({ row, worker: buildWorker(row.worker, row.library.version), variants: row.variant ? [row.variant] : [] }));
+  const built = chosen.map((row) => ({
+    row,
+    worker: buildWorker(row.worker, row.library.version),
+    variants: row.variant ? [row.variant] : [],
+  }));
   if (flags.buildOnly) return;
   if (flags.show !== undefined) {
     for (const { row, worker, variants } of built)
-      process.exitCode = (await show(['run', flags.show, '--infra', flags.infra, '--on', row.on, '--', worker.path, ...variants])) || process.exitCode;
+      process.exitCode =
+        (await show(['run', flags.show, '--infra', flags.infra, '--on', row.on, '--', worker.path, ...variants])) || process.exitCode;
     return;
   }
   const benchmark = new Benchmark('libraries', flags);
@@ -52,12 +57,13 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 
 await exitOnError(
   programFor('libraries')
-    .description('A name is a library (redis-py), one of its rows (redis-py-sentinel-renewing), or the group readme, recommended or threads.')
+    .description(
+      'A name is a library (redis-py), one of its rows (redis-py-sentinel-renewing), or the group readme, recommended or threads.',
+    )
     .option('--scenarios <names>', 'the scenarios of the scorecard, with commas; default: all that fit')
     .option('--no-hunt', 'run only the scorecard')
     .option('--no-scorecard', 'only hunt')
     .option('--show <scenario>', 'run one scenario or file, print its report, and store nothing')
     .action(main)
     .parseAsync(),
-
 );

@@ -14,7 +14,7 @@ const COLUMNS: Readonly<Record<PrecautionName, string>> = {
 };
 const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 
-const INTRODUCTION = `Each library ran in a small [worker](../bench/workers), written as its README shows it, and again with the setting that adds a precaution.
+const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.`;
 
 const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that no run decided it.
@@ -81,7 +81,11 @@ const rowInWords = (findings: Findings): string => {
   const { row, bugs, otherFinds, lacks, limits, otherFailures, undecided } = findings;
   const shown = (text: string, { scenario }: Find) => `${text}: ${showCommand(row, scenario)}`;
   const listed = (title: string, names: readonly string[]) => (names.length > 0 ? [`${title}: ${code(names)}.`] : []);
-  const rest = [...listed('Failed without a named cause', otherFailures), ...listed('Limits of every lock there', limits), ...listed('Not decided', undecided)];
+  const rest = [
+    ...listed('Failed without a named cause', otherFailures),
+    ...listed('Limits of every lock there', limits),
+    ...listed('Not decided', undecided),
+  ];
   const lines = [
     ...bugs.map((find) => shown(`**Bug.** ${BREACHES[find.cause as BreachName].title}`, find)),
     ...otherFinds.map((find) => shown(`A hunt found \`${find.cause}\`, and named no broken duty`, find)),

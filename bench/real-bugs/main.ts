@@ -42,9 +42,8 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 await exitOnError(
   programFor('real-bugs')
     .description('A name is a bug, or the group known or unseen.')
-    .option('--first-only', "after a miss, do not try the other of hunt and run")
+    .option('--first-only', 'after a miss, do not try the other of hunt and run')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .action(main)
     .parseAsync(),
-
 );

@@ -4,7 +4,7 @@ bug: A holder that is cut off gets no signal.
 causes: [no-lost-signal]
 on: consul-single
 first: run
-buggy: 'v1.34.5'
+buggy: "v1.34.5"
 worker:
   sources: [consul.go]
   package: github.com/hashicorp/consul/api

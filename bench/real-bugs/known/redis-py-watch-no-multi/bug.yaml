@@ -3,8 +3,8 @@ report: https://github.com/redis/redis-py/pull/1031
 bug: The release lacks MULTI, so its DEL can hit the next holder's key.
 causes: [release:foreign-delete]
 on: single
-buggy: '2.10.6'
-fixed: '3.0.0'
+buggy: "2.10.6"
+fixed: "3.0.0"
 variants: [class]
 worker:
   sources: [redis_py_worker.py, redis_client.py]

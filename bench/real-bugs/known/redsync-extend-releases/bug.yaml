@@ -3,11 +3,11 @@ report: https://github.com/go-redsync/redsync/pull/151
 bug: One server's error in `Extend` deletes the key on all servers.
 causes: [continuity:early-release]
 on: independent
-buggy: 'v4.12.0'
-fixed: 'v4.12.1'
+buggy: "v4.12.0"
+fixed: "v4.12.1"
 variants: [renewing]
 worker:
   sources: [redsync.go, redsync-pool-v8.go]
   package: github.com/go-redsync/redsync/v4
   with:
-    github.com/go-redis/redis/v8: 'v8.11.5'
+    github.com/go-redis/redis/v8: "v8.11.5"

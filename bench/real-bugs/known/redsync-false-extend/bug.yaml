@@ -3,11 +3,11 @@ report: https://github.com/go-redsync/redsync/pull/61
 bug: "`Extend` returns true although the server has refused."
 causes: [continuity:ignored-refusal]
 on: single
-buggy: 'v4.0.3'
-fixed: 'v4.0.4'
+buggy: "v4.0.3"
+fixed: "v4.0.4"
 variants: [renewing]
 worker:
   sources: [redsync.go, redsync-pool-v8.go]
   package: github.com/go-redsync/redsync/v4
   with:
-    github.com/go-redis/redis/v8: 'v8.11.5'
+    github.com/go-redis/redis/v8: "v8.11.5"
