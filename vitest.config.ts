@@ -14,7 +14,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          include: ['{src,tests}/**/*.test.ts'],
+          include: ['{src,tests,bench}/**/*.test.ts'],
           exclude: ['**/node_modules/**', '**/*.e2e.test.ts', '**/mutants.test.ts'],
           // Loading all modules again for each file would take longer than the tests.
           isolate: false,

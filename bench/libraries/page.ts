@@ -21,7 +21,7 @@ const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* 
 *Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;
 
 const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes this page. It has the [needs and options](real-bugs.md#run-it) of the other benchmark.
-To compare your own candidates in one table: \`npx redlock-chaos run --lock ./a.mjs,./b.mjs\`.`;
+To compare your own candidates in one table: \`run --lock ./a.mjs,./b.mjs\`.`;
 
 const titleOf = ({ library }: Row): string => `${library.title} ${library.version}`;
 const showCommand = (row: Row, scenario: string): string => `\`npm run bench:libraries -- ${row.name} --show ${scenario}\``;
