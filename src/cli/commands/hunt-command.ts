@@ -16,7 +16,7 @@ import { findByName } from '../../run/planning/find-by-name.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
-import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourceOf } from '../custom-lock/load-lock.ts';
+import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { handBack } from '../hunt/hand-back.ts';
 import { addBedOptions, addEnvOption, addTimeOption, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
@@ -37,8 +37,8 @@ interface HuntFlags extends TimedFlags {
 }
 
 const lockFor = async (command: readonly string[], { flags, progress, say, signal }: CommandContext): Promise<LockDefinition> => {
-  const source = sourceOf(flags, command);
-  if (source) {
+  const [source, ...otherSources] = sourcesOf(flags, command);
+  if (source && otherSources.length === 0) {
     using line = progress.ofRun(sourceInWords(source));
     return await loadCustomLock(source, flags, { say, signal, doing: line.doing });
   }

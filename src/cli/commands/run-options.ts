@@ -43,7 +43,7 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
     .option('-s, --scenario <names>', `scenario to run, several with commas, "${ALL}", or a file of your own (.yaml, .ts)`, scenarioNames)
     .option(
       '-l, --lock <names>',
-      "built-in locks to test, or a module of your own (./lock.mjs); default: the scenario's locks. Of several locks and scenarios, the pairs that fit are run; each name must run at least once",
+      "built-in locks to test, or modules of your own (./a.mjs,./b.mjs); default: the scenario's locks. Of several locks and scenarios, the pairs that fit are run; each name must run at least once",
       offering(
         LOCKS.map(({ name }) => name),
         names,

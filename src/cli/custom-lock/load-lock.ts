@@ -30,27 +30,30 @@ import { anyServerOption, type RunFlags } from '../run-flags.ts';
 /** The values of `--on`. */
 export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter((kind) => kind !== 'other' && clientsOf(kind));
 
-/** @returns undefined where no custom lock is named. @throws UsageError for flags that contradict each other */
-export const sourceOf = (flags: RunFlags, command: readonly string[]): Source | undefined => {
+/** One program, any number of modules, or nothing. @throws UsageError for flags that contradict each other */
+export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[] => {
   const { lock = [], replay, on } = flags;
   const option = anyServerOption(flags);
-  const file = lock.find(isModule);
-  const source: Source | undefined =
-    command.length > 0 ? { kind: 'program', command } : file === undefined ? undefined : { kind: 'module', file: resolve(file) };
+  const files = lock.filter(isModule);
+  const isProgram = command.length > 0;
   if (option && on !== undefined)
     throw new UsageError(`--on ${on} starts servers, and ${flagOf(option)} names others`, { hint: 'Leave out one of them.' });
-  if (!source) {
+  if (!isProgram && files.length === 0) {
     if (option && replay === undefined)
       throw new UsageError(`${flagOf(option)}: which lock?`, { hint: 'Name a program behind --, or a module (--lock ./lock.mjs).' });
     if (on !== undefined)
       throw new UsageError(`--on ${on}: which lock?`, { hint: 'Name a module (--lock ./lock.mjs), or a program behind --.' });
-    return undefined;
+    return [];
   }
   if (replay !== undefined) throw new UsageError('--replay always uses the lock of the original run', { hint: 'Leave out one of them.' });
-  if (lock.length > (source.kind === 'module' ? 1 : 0))
-    throw new UsageError('a lock of your own cannot be combined with other locks', { hint: 'Leave out the other locks.' });
-  if (file !== undefined && !existsSync(file)) throw new UsageError(`${file}: there is no such file`);
-  return source;
+  if (lock.length > (isProgram ? 0 : files.length))
+    throw new UsageError(isProgram ? 'a program cannot be combined with other locks' : 'a module cannot be combined with built-in locks', {
+      hint: 'Leave out the other locks, or compare modules: --lock ./a.mjs,./b.mjs.',
+    });
+  const missing = files.find((file) => !existsSync(file));
+  if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
+  if (isProgram) return [{ kind: 'program', command }];
+  return [...new Set(files.map((file) => resolve(file)))].map((file) => ({ kind: 'module', file }));
 };
 
 /** A path, or a name on the PATH. */

@@ -10,7 +10,7 @@ import { waitsForLongLease } from '../../run/planning/lease-time.ts';
 import { newProject } from '../../run/testbed/choose-mode.ts';
 import { startSpareContenders } from '../../run/testbed/contender-process.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
-import { loadCustomLock, sourceOf } from '../custom-lock/load-lock.ts';
+import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
 import { outputOf, type RunOutput } from '../output/run-output.ts';
 import { jobsOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';
@@ -40,15 +40,15 @@ export const runAll = async (
   options: RunAllOptions = { outputOf, isRemembered: true },
 ): Promise<void> => {
   const [trials, retries, jobsIn] = [trialsOf(flags), retriesOf(flags), jobsOf(flags)];
-  const source = sourceOf(flags, command);
+  const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;
   const baseline = openBaseline(flags, scenarios, clock);
-  const output = await options.outputOf(flags, { trials, isCustomLock: source !== undefined, aside: (write) => progress.aside(write) });
+  const output = await options.outputOf(flags, { trials, isCustomLock: sources.length > 0, aside: (write) => progress.aside(write) });
   let unfitError: RedlockChaosError | undefined;
   try {
-    const selection = await chooseRuns(scenarios, source, context);
+    const selection = await chooseRuns(scenarios, sources, context);
     const prepared = await prepareRuns({ ...selection, cells: baseline.applyTo(selection.cells) }, context);
     const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
     const unfit = await makeRuns(prepared, { trials, retries, jobs, earlier }, output, context);
@@ -64,8 +64,8 @@ export const runAll = async (
   process.exitCode = await conclude(baseline, output, context, unfitError);
 };
 
-/** The runs of the command line, or their part for `--shard`. The preflight of a custom lock runs here. */
-const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undefined, context: CommandContext): Promise<Selection> => {
+/** The runs of the command line, or their part for `--shard`. The preflights of custom locks run here. */
+const chooseRuns = async (scenarios: readonly Scenario[], sources: readonly Source[], context: CommandContext): Promise<Selection> => {
   const { flags, progress, say, signal, record, pool } = context;
   const preflight = async (source: Source, chosen: readonly Scenario[]) => {
     using run = progress.ofRun(sourceInWords(source));
@@ -77,7 +77,11 @@ const chooseRuns = async (scenarios: readonly Scenario[], source: Source | undef
   };
   const requested =
     flags.replay === undefined
-      ? await cellsOf(flags, scenarios, source && ((chosen) => preflight(source, chosen)))
+      ? await cellsOf(
+          flags,
+          scenarios,
+          sources.map((source) => (chosen) => preflight(source, chosen)),
+        )
       : selectReplay(flags.replay, flags);
   const selection = flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested;
   record.seed = selection.cells[0]?.seed;

@@ -53,7 +53,16 @@ it('runs the pairs of a list that fit, and skips the others', async () => {
 describe('with a custom lock', () => {
   const traits = { word: 'lock', extends: false, key: 'lock', sameValue: false, fenced: false };
   const lock = customLockDefinition({ source: { kind: 'program', command: ['worker'] }, on: 'single', traits });
-  const selectFor = (scenarios: string) => cellsOf({ ...DEFAULTS, scenario: scenarios.split(',') }, SCENARIOS, async () => lock);
+  const selectFor = (scenarios: string) => cellsOf({ ...DEFAULTS, scenario: scenarios.split(',') }, SCENARIOS, [async () => lock]);
+
+  it('gives each of several locks the scenarios of its own servers', async () => {
+    const other = customLockDefinition({ source: { kind: 'module', file: 'other.mjs' }, on: 'sentinel', traits });
+    const { cells, skipped } = await cellsOf(DEFAULTS, SCENARIOS, [async () => lock, async () => other]);
+    const locksIn = (name: string) => cells.filter(({ plan }) => plan.scenario.name === name).map(({ plan }) => plan.lock.name);
+    expect(locksIn('baseline')).toEqual(['worker', 'other.mjs']);
+    expect(locksIn('failover')).toEqual(['other.mjs']);
+    expect(skipped.map(({ scenario }) => scenario.name)).not.toContain('failover');
+  });
 
   it('`all` skips unfit scenarios, and does not list the ones for other servers', async () => {
     const skipped = (await selectFor('all')).skipped.map(({ scenario }) => scenario.name);

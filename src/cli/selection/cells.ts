@@ -24,17 +24,24 @@ const WORK_SCENARIO = 'long-work';
 export type Preflight = (scenarios: readonly Scenario[]) => Promise<LockDefinition>;
 
 /** @throws UsageError for a wrong name, if nothing can run, or if a named file cannot run */
-export const cellsOf = async (flags: RunFlags, catalogue: readonly Scenario[], preflight?: Preflight): Promise<Selection> => {
+export const cellsOf = async (
+  flags: RunFlags,
+  catalogue: readonly Scenario[],
+  preflights: readonly Preflight[] = [],
+): Promise<Selection> => {
   const seed = seedIn(flags);
-  if (!flags.scenario && !preflight)
+  const hasCustomLock = preflights.length > 0;
+  if (!flags.scenario && !hasCustomLock)
     throw new UsageError('nothing to run', { hint: 'Name a scenario (--scenario failover, or all) or a run (--replay FOLDER).' });
-  const { scenarios, named, wrongNames } = await chooseScenarios({ ...flags, hasCustomLock: preflight !== undefined }, catalogue);
+  const { scenarios, named, wrongNames } = await chooseScenarios({ ...flags, hasCustomLock }, catalogue);
   const usersServers = usersServersIn(flags);
   for (const name of Object.keys(flags.accept ?? {})) findByName('scenario', name, [...catalogue, ...scenarios]);
-  const customLock = await preflight?.(scenarios);
-  if (flags.work !== undefined && customLock && isSelfDriven(customLock.customLock?.traits))
-    throw new UsageError(`--work has no effect on ${customLock.name}, which does its own work`, { hint: 'Leave out --work.' });
-  const namedLocks = customLock ? [customLock] : flags.lock?.map(builtInLock);
+  const customLocks: LockDefinition[] = [];
+  for (const preflight of preflights) customLocks.push(await preflight(scenarios));
+  const selfDriven = customLocks.find(({ customLock }) => isSelfDriven(customLock?.traits));
+  if (flags.work !== undefined && selfDriven)
+    throw new UsageError(`--work has no effect on ${selfDriven.name}, which does its own work`, { hint: 'Leave out --work.' });
+  const namedLocks = hasCustomLock ? customLocks : flags.lock?.map(builtInLock);
   if (!namedLocks) for (const scenario of named) checkOwnLocks(scenario, wrongNames.get(scenario));
 
   const overrides = overridesOf(flags, usersServers);
@@ -42,10 +49,11 @@ export const cellsOf = async (flags: RunFlags, catalogue: readonly Scenario[], p
   const cells: Cell[] = [];
   const skipped: UnfitPair[] = [];
   for (const scenario of scenarios) {
-    // `all` does not list scenarios for servers that the custom lock does not use.
-    if (!named.includes(scenario) && customLock?.topologies.every((kind) => !scenario.stories[kind])) continue;
+    // `all` does not list scenarios for servers that a custom lock does not use.
+    const isListed = ({ customLock, topologies }: LockDefinition): boolean =>
+      !customLock || named.includes(scenario) || topologies.some((kind) => scenario.stories[kind]);
     const keepsHolds = (flags.scenario ?? [ALL]).includes(ALL) && scenario.name !== WORK_SCENARIO;
-    for (const lock of namedLocks ?? locksOf(scenario).map(builtInLock))
+    for (const lock of (namedLocks ?? locksOf(scenario).map(builtInLock)).filter(isListed))
       try {
         cells.push(cellOf(scenario, lock, { overrides: keepsHolds ? withoutHoldTime : overrides, seed }, flags));
       } catch (error) {

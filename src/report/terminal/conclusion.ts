@@ -1,8 +1,10 @@
-/** The end of a command with several runs: the scorecard of a custom lock, or else a table with the scorecard's headline below it. */
+/** The end of a command with several runs: the scorecard of a custom lock, a comparison of several, or else a table with a headline. */
+import { isCustomLock } from '../outcome/limits.ts';
 import { byScenarioAndLock } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { styleOf, type TerminalOptions } from '../text/style.ts';
+import { renderComparison } from './comparison.ts';
 import { headlineLines, renderScorecard, type ScorecardOptions } from './scorecard.ts';
 import { renderSummary } from './summary.ts';
 
@@ -16,5 +18,6 @@ export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: 
   // A scorecard cannot show how often a repeated run failed.
   if (card.lock?.isCustom && !hasTrials)
     return renderScorecard(card, { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial }, options);
+  if (runs.length > 0 && runs.every(isCustomLock) && !hasTrials) return `${renderComparison(made, options)}${headline}`;
   return `${renderSummary(runs, skipped, options)}${headline}`;
 };

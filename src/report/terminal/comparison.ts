@@ -1,0 +1,69 @@
+/** Several custom locks side by side: a row for each scenario, a column for each lock, and each lock's mistakes below. */
+import { grouped } from '../../model/grouped.ts';
+import { hitsLimit } from '../outcome/verdict-in-words.ts';
+import type { Runs } from '../report.ts';
+import { entriesByMistake, scenariosOf } from '../scorecard/entries.ts';
+import { type ScoredRun, scoredRun } from '../scorecard/scored-run.ts';
+import { padTo, widthOf } from '../text/columns.ts';
+import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
+import { wrap } from '../text/wrap.ts';
+
+const GAP = '  ';
+const KINDS = { bug: 'Bug', precaution: 'Missing precaution' } as const;
+
+interface Cell {
+  readonly text: string;
+  readonly paint: (text: string) => string;
+}
+
+export const renderComparison = ({ runs: results, skipped }: Pick<Runs, 'runs' | 'skipped'>, options: TerminalOptions): string => {
+  const style = styleOf(options);
+  const runs = results.map(scoredRun);
+  const pairs = [...results, ...skipped];
+  const locks = [...new Set(pairs.map(({ lock }) => lock))];
+  const runsOf = (lock: string) => runs.filter(({ result }) => result.lock === lock);
+  const cellOf = (scenario: string, lock: string): Cell => {
+    const run = runsOf(lock).find(({ result }) => result.scenario === scenario);
+    if (run) return { text: run.word, paint: style[run.colour] };
+    return { text: skipped.some((one) => one.scenario === scenario && one.lock === lock) ? 'skipped' : '-', paint: style.dim };
+  };
+  const rowsUnder = (headings: readonly string[]): Cell[][] => [
+    ['scenario', ...headings].map((text) => ({ text: style.text(text), paint: style.dim })),
+    ...[...grouped(pairs, ({ scenario }) => scenario).keys()].map((scenario) => [
+      { text: style.text(scenario), paint: (text: string) => text },
+      ...locks.map((lock) => cellOf(scenario, lock)),
+    ]),
+  ];
+  // Paths often differ only at one end, so a table that is too wide numbers its locks.
+  const isNumbered = widthsOf(rowsUnder(locks)).reduce((sum, width) => sum + width + GAP.length, 1) > style.width;
+  const table = drawTable(rowsUnder(isNumbered ? locks.map((_, index) => `(${index + 1})`) : locks));
+  const sections = [
+    [` ${style.bold('COMPARISON')}`, ...table],
+    ...locks.map((lock, index) => [
+      ` ${style.bold(style.text(isNumbered ? `(${index + 1}) ${lock}` : lock))}`,
+      ...mistakeLines(runsOf(lock), style),
+    ]),
+    [` ${style.dim('Proofs and advice for every run: npx redlock-chaos report --open')}`],
+  ];
+  return `\n${sections.map((lines) => lines.join('\n')).join('\n\n')}\n\n`;
+};
+
+const widthsOf = (rows: readonly (readonly Cell[])[]): number[] =>
+  (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => widthOf(row[column]?.text ?? ''))));
+
+const drawTable = (rows: readonly (readonly Cell[])[]): string[] => {
+  const widths = widthsOf(rows);
+  const padded = (text: string, column: number) => (column === widths.length - 1 ? text : padTo(text, widths[column] ?? 0));
+  return rows.map((row) => `   ${row.map(({ text, paint }, column) => paint(padded(text, column))).join(GAP)}`);
+};
+
+const mistakeLines = (runs: readonly ScoredRun[], style: Style): string[] => {
+  const mistakes = entriesByMistake(runs).flatMap(({ mistake }) => mistake ?? []);
+  const lines = mistakes.map(
+    ({ kind, title, shownBy }) => `${KINDS[kind]}: ${title.replace(/\.$/, '')} (${scenariosOf(shownBy).join(', ')}).`,
+  );
+  const none = runs.length === 0 ? 'No scenario was run.' : 'These runs name no bug and no missing precaution.';
+  const limits = scenariosOf(runs.filter(({ result }) => hitsLimit(result)));
+  const limitLines = limits.length > 0 ? [`Limits of every lock on its servers: ${limits.join(', ')}.`] : [];
+  return [...(lines.length > 0 ? lines : [none]), ...limitLines].flatMap((line) => wrap(style.text(line), style.width, '   '));
+};
