@@ -1,4 +1,5 @@
 /** The servers whose protocol the tap reads, or whose keys it watches. It is apart from `kinds.ts`, so that the tap's thread loads little. */
+import { consulTap } from './kinds/consul/tap.ts';
 import { etcdTap } from './kinds/etcd/tap.ts';
 import { openRedisTap } from './kinds/redis/tap/redis-tap.ts';
 import { zookeeperTap } from './kinds/zookeeper/tap.ts';
@@ -14,6 +15,8 @@ export const KIND_TAPS: KindTaps = {
 
   member: etcdTap,
   'lone-member': etcdTap,
+  peer: consulTap,
+  'lone-peer': consulTap,
   voter: zookeeperTap,
   'lone-voter': zookeeperTap,
 };

@@ -8,6 +8,7 @@ import type { ElectingMember, LeaderView } from '../../elected-leader.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { LockSession, Server, ServerProcess } from '../../server.ts';
+import { millisOf } from './duration.ts';
 import { pathOfKey } from './key-path.ts';
 
 /** A server that has just started knows its leader after up to ten seconds, and delays requests for keys until then. */
@@ -40,10 +41,6 @@ interface SessionInfo {
   /** In nanoseconds. */
   readonly LockDelay: number;
 }
-
-const UNITS: Readonly<Record<string, Millis>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
-const millisOf = (duration: string): Millis =>
-  [...duration.matchAll(/([\d.]+)(h|ms|m|s)/g)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS[unit] ?? 0), 0);
 
 export class ConsulServer extends MetricsServer implements Server, ElectingMember {
   readonly #name: string;

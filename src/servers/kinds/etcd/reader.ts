@@ -1,7 +1,7 @@
 /** Reads one client's connection to etcd, which serves gRPC and its JSON gateway on the same port. */
 import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
-import type { Ending, MessageReader } from '../../links/tap/observed-protocol.ts';
+import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
 import type { Reply } from '../../links/tap/protocol.ts';
 import { Exchange } from './exchange.ts';
 import { jsonFields, protobufFields } from './fields.ts';
@@ -11,12 +11,6 @@ import type { EtcdWrites } from './writes.ts';
 type OpenExchange = (path: string) => Exchange;
 
 const UNKNOWN = 2;
-
-const described = <Raw, Message>(endings: readonly Ending<Raw>[], describe: (raw: Raw) => Message | undefined): Ending<Message>[] =>
-  endings.flatMap(({ end, message: raw }) => {
-    const message = describe(raw);
-    return message ? [{ end, message }] : [];
-  });
 
 const grpcReader = (open: OpenExchange): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };

@@ -70,6 +70,14 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
   #timer: NodeJS.Timeout | undefined;
   #seesAll = true;
 
+  get seesAll(): boolean {
+    return this.#seesAll;
+  }
+
+  get suspects(): readonly Found[] {
+    return [...this.#suspects.keys()];
+  }
+
   add(suspect: Found): void {
     this.#suspects.set(suspect, new Set());
     if (this.#suspects.size <= MOST_SUSPECTS) return;

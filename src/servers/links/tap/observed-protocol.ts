@@ -17,6 +17,13 @@ export interface MessageReader {
   onClosed?(): void;
 }
 
+/** Leaves out what `describe` gives no message for. */
+export const described = <Raw, Message>(endings: readonly Ending<Raw>[], describe: (raw: Raw) => Message | undefined): Ending<Message>[] =>
+  endings.flatMap(({ end, message: raw }) => {
+    const message = describe(raw);
+    return message ? [{ end, message }] : [];
+  });
+
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
 /** Messages that share a frame end together. Its bytes go with the last of them, so that each can be held back. */

@@ -1,0 +1,163 @@
+/**
+ * Watches which session holds each key, with a blocking query on every Consul server. Such a query returns states, and may skip one. The
+ * requests that have passed the tap show when a whole hold may have been skipped, and the watch then goes off and on again.
+ */
+import { text } from 'node:stream/consumers';
+import { abortedAfter, pause } from '../../../model/deadline.ts';
+import { sendRequest } from '../../../model/http.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { Finding } from '../../links/tap/attribution.ts';
+import { lockPlaceOf } from '../../links/tap/lock-place.ts';
+import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
+import { pathOfKey } from './key-path.ts';
+import { type ConsulWrites, reportedUpTo } from './writes.ts';
+
+const AGAIN: Millis = 200;
+const LIST_LIMIT: Millis = 1_000;
+
+interface KeyValue {
+  readonly Key: string;
+  readonly Session?: string;
+  readonly CreateIndex: number;
+  /** Grows with each acquire by another session than the holder. */
+  readonly LockIndex: number;
+}
+
+interface Snapshot {
+  readonly index: number;
+  readonly entries: readonly KeyValue[];
+}
+
+interface Holder extends KeyValue {
+  readonly Session: string;
+  /** It acquired the key after this time. */
+  since: Millis;
+}
+
+const isSameHold = (holder: Holder, entry: KeyValue | undefined): boolean =>
+  holder.Session === entry?.Session && holder.CreateIndex === entry.CreateIndex && holder.LockIndex >= entry.LockIndex;
+
+export class ConsulWatch implements KeyWatch {
+  readonly attached: Promise<void>;
+  readonly #context: KindContext;
+  readonly #writes: ConsulWrites;
+  readonly #urls: readonly string[];
+  readonly #closed = new AbortController();
+  readonly #holders = new Map<string, Holder>();
+  /** The index of the last state that was reported. Undefined while the watch is off. */
+  #index: number | undefined;
+  /** The servers that are being queried. */
+  #queries = 0;
+
+  constructor(context: KindContext, writes: ConsulWrites) {
+    this.#context = context;
+    this.#writes = writes;
+    const { exact, patterns } = context.keys;
+    const path = pathOfKey(exact.length === 1 && patterns.length === 0 ? exact.join() : '');
+    this.#urls = context.servers.flatMap(({ admin }) => (admin ? [`http://${admin.host}:${admin.port}/v1/${path}?recurse`] : []));
+    const attempts = this.#urls.map((url) => new Promise<void>((resolve) => void this.#keepAttached(url, resolve)));
+    this.attached = Promise.all(attempts).then(() => {});
+  }
+
+  async #keepAttached(url: string, onAttempt: () => void): Promise<void> {
+    const { signal } = this.#closed;
+    while (!signal.aborted) {
+      await this.#watch(url, onAttempt).catch(() => {}); // the history shows a gap
+      onAttempt();
+      await pause(AGAIN, signal).catch(() => {});
+    }
+  }
+
+  async #ask(url: string, signal: AbortSignal): Promise<Snapshot> {
+    const response = await sendRequest(url, { method: 'GET', signal });
+    const [body, index] = [await text(response), Number(response.headers['x-consul-index'])];
+    if (![200, 404].includes(response.statusCode ?? 0) || !(index > 0)) throw new Error(`status ${response.statusCode}`);
+    const entries: readonly KeyValue[] = response.statusCode === 200 ? JSON.parse(body) : [];
+    return { index, entries: entries.filter(({ Key }) => this.#isWatched(Key)) };
+  }
+
+  /** The leader answers, so the state is not an old one. */
+  #list(url: string): Promise<Snapshot> {
+    return this.#ask(`${url}&consistent`, abortedAfter(LIST_LIMIT, this.#closed.signal));
+  }
+
+  async #watch(url: string, onAttached: () => void): Promise<void> {
+    let snapshot = await this.#list(url);
+    this.#queries += 1;
+    try {
+      for (;;) {
+        this.#onSnapshot(snapshot);
+        onAttached();
+        snapshot = await this.#ask(`${url}&stale&index=${this.#index}`, this.#closed.signal);
+      }
+    } finally {
+      this.#queries -= 1;
+      if (this.#queries === 0) this.#end();
+    }
+  }
+
+  #isWatched = (key: string): boolean => lockPlaceOf(this.#context.keys, key, false) !== undefined;
+
+  #onSnapshot({ index, entries }: Snapshot): void {
+    if (index <= (this.#index ?? 0)) return;
+    const byKey = new Map(entries.map((entry) => [entry.Key, entry]));
+    if (this.#writes.mayHaveMissed(this.#isWatched, (key) => byKey.get(key)?.Session)) this.#end();
+    const isFirst = this.#index === undefined;
+    this.#index = index;
+    if (isFirst) this.#context.write({ type: 'watch', state: 'on' });
+    for (const [key, holder] of this.#holders) {
+      if (isSameHold(holder, byKey.get(key))) continue;
+      this.#holders.delete(key);
+      this.#report(holder, true);
+    }
+    for (const { Session, ...entry } of entries) {
+      if (Session === undefined || this.#holders.has(entry.Key)) continue;
+      const holder = { ...entry, Session, since: 0 };
+      this.#holders.set(entry.Key, holder);
+      if (isFirst) this.#write(holder, 'created', {});
+      else this.#report(holder, false);
+    }
+  }
+
+  #end(): void {
+    this.#writes.attribution.flush();
+    this.#holders.clear();
+    if (this.#index !== undefined) this.#context.write({ type: 'watch', state: 'off' });
+    this.#index = undefined;
+  }
+
+  #report(holder: Holder, isRemoval: boolean): void {
+    const { Key: key, Session: session } = holder;
+    const change = {
+      subject: `${isRemoval} ${key}`,
+      after: reportedUpTo(),
+      key,
+      session,
+      isRemoval,
+      get since() {
+        return holder.since;
+      },
+      mayBeExpiry: (at: Millis) => isRemoval && this.#writes.mayHaveExpired(session, at),
+    };
+    this.#writes.attribution.report(change, ({ author, suspects, isUnprompted }) => {
+      if (author.request !== undefined) holder.since = suspects[0]?.request.passedAt ?? 0;
+      this.#write(holder, isRemoval ? (isUnprompted ? 'expired' : 'deleted') : 'created', author);
+    });
+  }
+
+  #write({ Key, Session }: Holder, what: 'created' | 'deleted' | 'expired', author: Finding<never>['author']): void {
+    const place = lockPlaceOf(this.#context.keys, Key, false);
+    if (place)
+      this.#context.write({ type: 'change', ...place, what, ...author, ...(what === 'created' && { value: Session }), ephemeral: true });
+  }
+
+  async caughtUp(): Promise<void> {
+    const snapshot = await Promise.any(this.#urls.map((url) => this.#list(url)));
+    if (this.#index !== undefined) this.#onSnapshot(snapshot);
+    this.#writes.attribution.flush();
+  }
+
+  close(): void {
+    this.#closed.abort();
+  }
+}

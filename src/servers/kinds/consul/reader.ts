@@ -1,0 +1,45 @@
+/** Reads one client's connection to Consul. */
+import type { Topic } from '../../../model/conversation.ts';
+import { type HttpMessage, HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
+import type { LockKeys } from '../../links/tap/lock-keys.ts';
+import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
+import type { Reply, Request } from '../../links/tap/protocol.ts';
+import { type Call, callOf, shortId } from './calls.ts';
+import type { ConsulWrites } from './writes.ts';
+
+const topicOf = (call: Call, keys: LockKeys): Topic => {
+  if (call.name === 'PUT session/renew') return 'heartbeat';
+  const isAboutSession = call.session !== undefined || call.ttl !== undefined;
+  return isAboutSession || call.keys.some((key) => keys.concerns(key)) ? 'lock' : 'other';
+};
+
+/** What a reply with status 200 says about the lock. */
+const resultOf = ({ name, ttl }: Call, body: string): string => {
+  const json = jsonIn(body);
+  if (typeof json === 'boolean') return String(json);
+  if (ttl !== undefined) return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
+  if (name !== 'GET kv' || !Array.isArray(json) || json.length !== 1 || json[0]?.LockIndex === undefined) return '200';
+  return typeof json[0].Session === 'string' ? `held by ${shortId(json[0].Session)}` : 'free';
+};
+
+export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReader => {
+  const messages = { client: new HttpMessages(), server: new HttpMessages() };
+  const unanswered: ((response: HttpMessage) => Reply)[] = [];
+  return {
+    requestsIn: (chunk, newRequest) =>
+      described(messages.client.read(chunk), (message): Request | undefined => {
+        if (message.continues) return undefined;
+        const [call, sent] = [callOf(message), newRequest()];
+        const [topic, settle] = [topicOf(call, keys), writes.follow(call, sent)];
+        unanswered.push(({ start: [, status], body }) => {
+          settle(Number(status), body);
+          if (status !== '200') return { request: sent.id, text: status, error: true };
+          return { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status };
+        });
+        if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
+        return { id: sent.id, topic, text: call.text, shape: call.shape, ...(call.blocks && { listens: true }) };
+      }),
+    repliesIn: (chunk) =>
+      described(messages.server.read(chunk), (message) => (message.continues ? undefined : unanswered.shift()?.(message))),
+  };
+};
