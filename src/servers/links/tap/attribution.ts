@@ -7,10 +7,11 @@ import { clockFrom, type Millis, millis } from '../../../model/time.ts';
 const clock = clockFrom('0');
 export const now = (): Millis => millis(clock.now());
 
-/** How long a change waits for replies that may decide it. */
-const PATIENCE: Millis = 250;
-/** No change waits for the reply to an older request. */
+/** How long a change waits for replies that may decide it. The judge allows a change to be somewhat later than this. */
+const PATIENCE: Millis = 150;
+/** The reply to an older request is probably lost. If a link has only delayed the request, its reply comes with the change. */
 const OVERDUE: Millis = 1_000;
+const PATIENCE_IF_OVERDUE: Millis = 50;
 /** A request that has no reply after this long is taken for lost. No fault of a link delays it so long. */
 const FORGOTTEN: Millis = 120_000;
 const MOST_SUSPECTS = 1_000;
@@ -106,20 +107,20 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
 
   /** Writes the changes that are decided. Call it when a suspect or a change has new facts. */
   review(): void {
-    this.#writeDecided(PATIENCE);
+    this.#writeDecided(true);
   }
 
   /** Writes all changes with what is known now. */
   flush(): void {
-    this.#writeDecided(0);
+    this.#writeDecided(false);
   }
 
-  #writeDecided(patience: Millis): void {
+  #writeDecided(mayWait: boolean): void {
     clearTimeout(this.#timer);
     for (let [next] = this.#waiting; next; [next] = this.#waiting) {
-      const { finding, mayImprove } = this.#examine(next);
+      const { finding, patience } = this.#examine(next);
       const left = next.at + patience - now();
-      if (mayImprove && left > 0) {
+      if (mayWait && patience > 0 && left > 0) {
         // After a stall of this process, replies that have arrived meanwhile are read first.
         this.#timer = setTimeout(() => setImmediate(() => this.review()), left + 1).unref();
         return;
@@ -131,7 +132,7 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
     }
   }
 
-  #examine({ change, at }: Waiting<Change, Found>): { finding: Finding<Found>; mayImprove: boolean } {
+  #examine({ change, at }: Waiting<Change, Found>): { finding: Finding<Found>; patience: Millis } {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;
@@ -142,10 +143,10 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
     const suspects = isProved ? involved.did : involved.may;
     const isCertain = isProved || (this.#seesAll && !change.mayBeExpiry(at));
     const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
-    const awaitsReply = suspects.some(({ position, request }) => position === undefined && at - (request.passedAt ?? at) < OVERDUE);
-    return {
-      finding: { author, suspects, isUnprompted: this.#seesAll && suspects.length === 0 },
-      mayImprove: author.request === undefined && (awaitsReply || change.isIncomplete === true),
-    };
+    const finding = { author, suspects, isUnprompted: this.#seesAll && suspects.length === 0 };
+    const ages = suspects.flatMap(({ position, request }) => (position === undefined ? [at - (request.passedAt ?? at)] : []));
+    if (author.request !== undefined) return { finding, patience: 0 };
+    if (change.isIncomplete || ages.some((age) => age < OVERDUE)) return { finding, patience: PATIENCE };
+    return { finding, patience: ages.length > 0 && author.by === undefined ? PATIENCE_IF_OVERDUE : 0 };
   }
 }
