@@ -1,0 +1,38 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { clockFrom, type Millis, nanos, newOrigin } from '../../../model/time.ts';
+import { TapLog } from './tap-log.ts';
+
+/** Writes one reply at each of these times. */
+const linesOf = (times: readonly Millis[], text: string, mostBytes?: number): Record<string, unknown>[] => {
+  const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+  const file = join(folder, 'history.jsonl');
+  let now = 0;
+  const clock = { ...clockFrom(newOrigin()), now: () => now };
+  const log = new TapLog({ file, clock, mostBytes, onWrite: () => {}, onFailure: () => {} });
+  for (const time of times) {
+    now = nanos(time);
+    log.add({ type: 'reply', by: 'c1', node: 'redis-1', connection: 1, text });
+  }
+  const count = log.close();
+  log.add({ type: 'watch', state: 'off' });
+  log.flush();
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
+  rmSync(folder, { recursive: true });
+  expect(lines).toHaveLength(count);
+  return lines.map((line) => JSON.parse(line));
+};
+
+it('stops recording at its bound, and says so', () => {
+  expect(linesOf([1, 2, 3, 4, 5], 'OK', 200).map(({ type }) => type)).toEqual(['reply', 'reply', 'tap-full']);
+});
+
+it('bounds texts', () => {
+  expect(linesOf([1], 'x'.repeat(1_000))).toMatchObject([{ text: `${'x'.repeat(159)}…` }]);
+});
+
+it('writes its own stall before the line that it has delayed', () => {
+  expect(linesOf([30, 200], 'OK')).toMatchObject([{ type: 'reply' }, { type: 'gap', from: nanos(30), to: nanos(200) }, { type: 'reply' }]);
+});
