@@ -6,6 +6,9 @@ import type { HistoryEvent } from '../model/event.ts';
 const CHUNK = 64 * 1024;
 const TAP_LINE = `{"writer":"${TAP}",`;
 
+/** Tells by the beginning of a line, without parsing it. */
+export const isTapLine = (line: string): boolean => line.startsWith(TAP_LINE);
+
 export class Tail implements Disposable {
   readonly #fd: number;
   readonly #buffer = Buffer.alloc(CHUNK);
@@ -22,7 +25,7 @@ export class Tail implements Disposable {
 
   /** The same without the tap's lines, which are most of a history and are not even parsed. */
   readWithoutTap(): HistoryEvent[] {
-    return this.lines().flatMap((line) => (line.startsWith(TAP_LINE) ? [] : parse(line)));
+    return this.lines().flatMap((line) => (isTapLine(line) ? [] : parse(line)));
   }
 
   lines(): string[] {

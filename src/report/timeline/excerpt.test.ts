@@ -57,6 +57,14 @@ it('a short one is drawn whole', async () => {
   expect(timeline?.keys[0]?.lanes.map(({ segments }) => segments.length)).toEqual([2, 2, 0]);
 });
 
+it("the tap's lines do not make a history long", async () => {
+  const story = new HistoryBuilder().turn('c1');
+  for (let line = 0; line < 200; line += 1) story.line('tap', { type: 'watch', state: 'on' });
+  const events = story.turn('c2').finish();
+  const timeline = await timelineOf(result({ events: events.length }), bytesOf(events), 100);
+  expect(timeline?.keys[0]?.lanes.map(({ segments }) => segments.length)).toEqual([2, 2, 0]);
+});
+
 it('what would fill the memory is not drawn', async () => {
   const story = new HistoryBuilder().turn('c1').line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
   for (let more = 0; more < 3; more += 1) story.line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });

@@ -1,6 +1,7 @@
 /** Reads the part of a history that a report draws: all of a short history, and of a long one the lines around the overlap. */
 import { eachLine } from '../../history/lines.ts';
 import { readEvents } from '../../history/read-history.ts';
+import { isTapLine } from '../../history/tail.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -15,35 +16,49 @@ const AROUND = 500;
 
 type Bytes = AsyncIterable<Uint8Array>;
 
-/** The first and last line to draw. Undefined for a long history without an overlap. */
-const drawnLines = ({ events, checks }: RunResult, most: number): readonly [first: number, last: number] | undefined => {
-  if (events <= most) return [1, events];
-  const lines = decisiveOverlap(checks)?.lines;
-  if (!lines) return undefined;
-  const [first, last] = [Math.min(...lines) - AROUND, Math.max(...lines) + AROUND];
-  return last - first <= most ? [first, last] : undefined;
-};
+/** Keeps lines until they exceed a limit, and then none. */
+class KeptLines {
+  readonly #most: number;
+  #length = 0;
+  lines: Buffer[] | undefined = [];
 
-/** Keeps only the drawn lines in memory. `bytes`: the whole history. `most`: a limit on the drawn lines. */
-export const timelineOf = async (result: RunResult, bytes: Bytes, most = MOST_LINES): Promise<Timeline | undefined> => {
-  const [first, last] = drawnLines(result, most) ?? [];
-  if (first === undefined || last === undefined) return undefined;
-  const [before, drawn]: [Buffer[], Buffer[]] = [[], []];
-  let line = 0;
-  let length = 0;
+  constructor(most: number) {
+    this.#most = most;
+  }
+
+  add(text: Buffer): void {
+    this.#length += text.length;
+    if (this.#length > MOST_BYTES || this.lines?.length === this.#most) this.lines = undefined;
+    this.lines?.push(Buffer.from(text));
+  }
+}
+
+/** Keeps only lines that may be drawn in memory. `bytes`: the whole history. `most`: a limit on the drawn lines. The tap's lines do not count. */
+export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOST_LINES): Promise<Timeline | undefined> => {
+  const overlap = decisiveOverlap(checks)?.lines;
+  const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
+  const [whole, before, excerpt] = [new KeptLines(most), new KeptLines(most), new KeptLines(most)];
+  const leadIn: Buffer[] = [];
+  let [line, after] = [0, 0];
   let begun = false;
+  // Before the excerpt, only the beginning and the faults matter: a fault may still last.
+  const skip = (text: Buffer): void => {
+    if (!begun || text.includes('"type":"fault"')) before.add(text);
+    begun ||= before.lines?.length === 1 ? !text.includes('"type":"begin"') : text.includes('"type":"invoke"');
+  };
   await eachLine(bytes, (data, from, to) => {
     line += 1;
-    if (line > last || length > MOST_BYTES) return;
     const text = data.subarray(from, to);
-    // Before the excerpt, only the beginning and the faults matter: a fault may still last.
-    if (line < first && begun && !text.includes('"type":"fault"')) return;
-    begun ||= line === 1 ? !text.includes('"type":"begin"') : text.includes('"type":"invoke"');
-    length += text.length;
-    (line < first ? before : drawn).push(Buffer.from(text), NEWLINE);
+    if (isTapLine(text.toString('latin1', 0, 20))) return;
+    whole.add(text);
+    if (line > last) after += 1;
+    if (!overlap || after > AROUND) return;
+    if (line >= first) for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
+    else if (leadIn.push(Buffer.from(text)) > AROUND) skip(leadIn.shift() as Buffer);
   });
-  if (length > MOST_BYTES) return undefined;
-  return buildTimeline(await eventsIn(drawn), await eventsIn(before));
+  if (whole.lines) return buildTimeline(await eventsIn(whole.lines));
+  if (!overlap || !excerpt.lines || !before.lines) return undefined;
+  return buildTimeline(await eventsIn(excerpt.lines), await eventsIn(before.lines));
 };
 
 const NEWLINE = Buffer.from('\n');
@@ -51,6 +66,6 @@ const NEWLINE = Buffer.from('\n');
 const eventsIn = (lines: readonly Buffer[]): Promise<HistoryEvent[]> =>
   readEvents(
     (async function* () {
-      yield* lines;
+      for (const line of lines) yield* [line, NEWLINE];
     })(),
   );

@@ -1,9 +1,13 @@
 /** Waits for events of the history while it is being written. Their order is that of the file. */
+import { TAP } from '../../model/conversation.ts';
 import { TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
 type Listener = (event: HistoryEvent) => void;
+
+/** A long run may never set a mark. Of more events than twice this number, `next` no longer finds the tap's and the oldest. */
+const KEPT_EVENTS = 50_000;
 
 export class Watch {
   readonly #read: () => HistoryEvent[];
@@ -18,6 +22,8 @@ export class Watch {
   /** Reads new events. Must be called whenever a writer reports that it has written. */
   look(): void {
     for (const event of this.#read()) {
+      if (this.#sinceMark.length >= 2 * KEPT_EVENTS)
+        this.#sinceMark = this.#sinceMark.filter(({ writer }) => writer !== TAP).slice(-KEPT_EVENTS);
       this.#sinceMark.push(event);
       for (const listener of this.#listeners) listener(event);
     }

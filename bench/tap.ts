@@ -1,0 +1,115 @@
+/**
+ * What the tap costs. Build first, and run `./bin/check` once: it prepares redis-py.
+ * - `npx tsx bench/tap.ts grants [seconds]`: grants a second of two redis-py loops through the tap, and of the same loops on their links alone.
+ * - `npx tsx bench/tap.ts scorecard [rounds]`: the scorecard of `init python` on one Redis, now and at the last commit without the tap.
+ * - `npx tsx bench/tap.ts memory [seconds]`: the command's memory and the history's size, during one long run of a busy lock.
+ */
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { ownLocks } from '../src/cli/own-locks.fixture.ts';
+import { newOrigin } from '../src/model/time.ts';
+import type { LockServers } from '../src/model/topology.ts';
+import { openTestRuntime } from '../src/servers/cluster.fixture.ts';
+import { openTap } from '../src/servers/open-tap.ts';
+import { readComposeFile } from '../src/servers/runtime/compose/file.ts';
+import { planCluster } from '../src/servers/runtime/compose/plan-cluster.ts';
+import { composePath } from '../src/servers/runtime/package-root.ts';
+import { startCluster } from '../src/servers/start-cluster.ts';
+
+const ROOT = new URL('..', import.meta.url).pathname;
+const CONTENDERS = ['c1', 'c2'];
+const ROUNDS = 3;
+/** In milliseconds. Without work, the loop measures nothing but round trips. */
+const HOLDS = [10, 0];
+const SAMPLES = 12;
+
+const LOOP = `
+import sys, time
+from redis import Redis
+host, port, seconds, hold = sys.argv[1], *map(int, sys.argv[2:])
+redis, end, grants = Redis(host, port), time.time() + seconds, 0
+while time.time() < end:
+    with redis.lock("orders", timeout=5, sleep=0.001):
+        time.sleep(hold / 1000)
+    grants += 1
+print(grants)
+`;
+
+const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-bench-'));
+const megabytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MB`;
+const median = (numbers: readonly number[]): number => numbers.toSorted((one, other) => one - other)[numbers.length >> 1] ?? 0;
+
+const grantsPerSecond = async (servers: readonly LockServers[], seconds: number, hold: number): Promise<number> => {
+  const env = { ...process.env, PYTHONPATH: join(ownLocks(), 'python', 'lib') };
+  const loops = servers.map(({ nodes: [node] }) =>
+    promisify(execFile)('python3', ['-c', LOOP, ...[node?.address.host, node?.address.port, seconds, hold].map(String)], { env }),
+  );
+  return (await Promise.all(loops)).reduce((sum, { stdout }) => sum + Number(stdout), 0) / seconds;
+};
+
+/** From source, the tap runs in this thread, which has nothing else to do. */
+const grants = async (seconds = 10): Promise<void> => {
+  const plan = planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [], outages: false });
+  await using runtime = await openTestRuntime('local');
+  await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
+  const links = CONTENDERS.map((name) => cluster.serversFor(name));
+  const throughTap = async (hold: number): Promise<number> => {
+    const options = { history: join(folder, 'history.jsonl'), origin: newOrigin(), contenders: CONTENDERS, keys: { exact: ['orders'] } };
+    await using tap = await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: console.error });
+    const tapped = CONTENDERS.map((name) => tap.tapped(name, cluster.serversFor(name)));
+    return await grantsPerSecond(tapped, seconds, hold);
+  };
+  for (const hold of HOLDS) {
+    const [bare, tapped]: [number[], number[]] = [[], []];
+    for (let round = 0; round < ROUNDS; round += 1) {
+      bare.push(await grantsPerSecond(links, seconds, hold));
+      tapped.push(await throughTap(hold));
+    }
+    const ratio = (median(tapped) / median(bare)).toFixed(2);
+    console.log(
+      `holds of ${hold} ms: ${median(tapped).toFixed(1)} grants a second with the tap, ${median(bare).toFixed(1)} without (${ratio})`,
+    );
+  }
+};
+
+const scorecard = (rounds = 3): void => {
+  const git = (...words: string[]): Buffer => execFileSync('git', words, { cwd: ROOT, maxBuffer: 1 << 30 });
+  const firstWithTap = String(git('log', '--diff-filter=A', '--format=%H', '--', 'src/servers/tap-thread.ts')).trim();
+  execFileSync('tar', ['-x'], { cwd: folder, input: git('archive', `${firstWithTap}^`) });
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+  execFileSync('npm', ['run', '-s', 'build'], { cwd: folder, stdio: 'ignore' });
+  execFileSync('npx', ['tsx', 'bench/scorecard.ts', folder, String(rounds), 'python', 'single'], { cwd: ROOT, stdio: 'inherit' });
+};
+
+const memory = async (seconds = 3_600): Promise<void> => {
+  const scenario = `name: busy
+sentence: A busy lock without faults.
+workload: { contenders: 4, ttl: 5000, hold: [1, 1], think: [0, 0], retry: [0, 1] }
+steps: []
+recovery: { grants: 100000000, within: ${seconds * 1_000} }
+expect: holds
+`;
+  writeFileSync(join(folder, 'busy.yaml'), scenario);
+  const command = [join(ROOT, 'dist/bin/redlock-chaos.js'), 'run', 'busy.yaml', '--lock', 'single', '--infra', 'local', '--retries', '0'];
+  const run = spawn(process.execPath, command, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+  const sample = (): void => {
+    const resident = 1_024 * Number(execFileSync('ps', ['-o', 'rss=', '-p', String(run.pid)]));
+    const history = readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((file) => file.endsWith('history.jsonl'));
+    console.log(`memory ${megabytes(resident)}, history ${megabytes(history ? statSync(join(folder, history)).size : 0)}`);
+  };
+  const timer = setInterval(sample, (seconds * 1_000) / SAMPLES);
+  await once(run, 'exit').finally(() => clearInterval(timer));
+};
+
+const [name = '', amount] = process.argv.slice(2);
+const measure = new Map(Object.entries({ grants, scorecard, memory })).get(name);
+try {
+  if (measure) await measure(amount === undefined ? undefined : Number(amount));
+  else console.error('usage: npx tsx bench/tap.ts grants|scorecard|memory [amount]');
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}
