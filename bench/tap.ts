@@ -88,13 +88,18 @@ const scorecard = (rounds = 3): void => {
 const memory = async (seconds = 3_600): Promise<void> => {
   const scenario = `name: busy
 sentence: A busy lock without faults.
-workload: { contenders: 4, ttl: 5000, hold: [1, 1], think: [0, 0], retry: [0, 1] }
-steps: []
-recovery: { grants: 100000000, within: ${seconds * 1_000} }
-expect: holds
+story: Four contenders take turns.
+locks: [single]
+stories:
+  single:
+    workload: { contenders: 4, ttl: 5000, hold: [1, 1], think: [0, 0], retry: [1, 1] }
+    steps: []
+    recovery: { grants: 100000000, within: ${seconds * 1_000} }
+    coverage: { faultsMeetLiveLock: false }
+    expect: { kind: violations, required: [], allowed: [] }
 `;
   writeFileSync(join(folder, 'busy.yaml'), scenario);
-  const command = [join(ROOT, 'dist/bin/redlock-chaos.js'), 'run', 'busy.yaml', '--lock', 'single', '--infra', 'local', '--retries', '0'];
+  const command = [join(ROOT, 'dist/bin/redlock-chaos.js'), 'run', './busy.yaml', '--lock', 'single', '--infra', 'local', '--retries', '0'];
   const run = spawn(process.execPath, command, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
   const sample = (): void => {
     const resident = 1_024 * Number(execFileSync('ps', ['-o', 'rss=', '-p', String(run.pid)]));
