@@ -71,6 +71,7 @@ const begin = z.object({
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),
+  askedTtl: z.number().positive().optional(),
   hiddenTtl: z.number().positive().optional(),
   nodes: z.array(z.string()),
   expectation: expectationSchema(z.object),

@@ -16,6 +16,8 @@ import { createCheckers } from './checkers/catalogue.ts';
 import type { Checker } from './checkers/checker.ts';
 import { EventDispatcher } from './checkers/event-dispatcher.ts';
 import type { LossFinding } from './checkers/hold-findings.ts';
+import { breachesIn, withBreaches } from './duties/breaches.ts';
+import { Conversation } from './duties/conversation.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
@@ -43,10 +45,11 @@ const readersOf = (begin: Begin | undefined) => {
   const passFacts = new PassFacts(run);
   const narrator = new Narrator(facts);
   const inconclusiveReasons = new InconclusiveReasons(run);
-  for (const { on } of [facts, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, narrator, inconclusiveReasons])
+  const conversation = new Conversation(run);
+  for (const { on } of [conversation, facts, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, narrator, inconclusiveReasons])
     dispatcher.add(on);
   const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
-  return { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons };
+  return { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
@@ -61,11 +64,16 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
     }
     readers.dispatcher.dispatch(event, line);
   });
-  const { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons } = readers;
+  const { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons } = readers;
   dispatcher.end(reader.count);
   const concluded: DecidingCheck[] = [];
   for (const checker of checkers) concluded.push(withoutRefutableFindings(checker.conclude(dispatcher.lastAt, concluded), reader.holes));
-  const checks = concluded.map((check) => ({ ...check, findings: check.findings.map((finding) => diagnose(finding, facts)) }));
+  // A duty may be proved by a line that is absent, so it needs every line up to the last.
+  const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
+  const breaches = isWhole ? breachesIn(conversation.conclude(dispatcher.lastAt)) : [];
+  const checks = concluded
+    .map((check) => withBreaches(check, breaches))
+    .map((check) => ({ ...check, findings: check.findings.map((finding) => diagnose(finding, facts)) }));
   const effectiveExpectation = expectation ?? begin?.expectation ?? NOTHING_VIOLATED;
   const judgement = judge(
     { checks, damage: reader.damage, ...inconclusiveReasons.conclude() },
@@ -75,7 +83,7 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   // The mistake that caused the overlap comes first.
-  const mistake = overlap && judgement.mistakes?.length ? mistakeBehind(overlap) : undefined;
+  const mistake = overlap && judgement.mistakes?.length && breaches.length === 0 ? mistakeBehind(overlap) : undefined;
   const mistakes = mistake && { mistakes: [...new Set([mistake, ...(judgement.mistakes ?? [])])] };
   const judged = { ...judgement, ...mistakes, checks };
   return {

@@ -20,6 +20,7 @@ export const BREACHES = {
   'release:foreign-renewal': { duty: 'touch only your own', title: "It prolongs another holder's key" },
   'continuity:silent-retake': { duty: 'heed a refusal', title: 'It sets a lost key again, and does not tell its holder' },
   'continuity:ignored-refusal': { duty: 'heed a refusal', title: 'It goes on renewing after the servers have refused' },
+  'continuity:minority-renewal': { duty: 'heed a refusal', title: 'It renews on a minority of the servers, and works on' },
   'continuity:early-release': { duty: 'keep it', title: 'It deletes its own key while its holder is still at work' },
   'continuity:stopped-renewing': { duty: 'keep it', title: 'It stops renewing, although nothing is in its way' },
   'residue:no-expiry': { duty: 'let go', title: 'It leaves a key that never expires' },
@@ -31,6 +32,11 @@ export const BREACHES = {
 } as const satisfies Readonly<Record<string, BreachDefinition>>;
 
 export type BreachName = keyof typeof BREACHES;
+export const BREACH_NAMES = Object.keys(BREACHES) as BreachName[];
+
+/** The part of a name after its check. */
+export type BreachClass = BreachName extends `${string}:${infer Class}` ? Class : never;
+export const classOf = (name: BreachName): BreachClass => name.slice(name.indexOf(':') + 1) as BreachClass;
 
 /** What a lock may leave out without a bug. A holder then works on after the lock is gone. */
 export const PRECAUTIONS = {

@@ -66,6 +66,8 @@ export interface Begin {
   readonly longWork?: true;
   /** In such a run of a lock whose key never expires: the lease that it was asked for. The key's value may say when that ends. */
   readonly hiddenTtl?: Millis;
+  /** The lease that a lock was asked for, if its key never expires. */
+  readonly askedTtl?: Millis;
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];
   readonly expectation: Expectation;

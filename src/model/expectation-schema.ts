@@ -1,12 +1,12 @@
 /** The shape of an expectation in outside input: strict where a person writes it, lenient where a later version may have written more. */
 import { z } from 'zod';
-import { CHECK_NAMES, OVERLAP_CLASSES } from './expectation.ts';
+import { CHECK_NAMES, VIOLATION_CLASSES } from './expectation.ts';
 
 type ObjectOf = <Shape extends z.ZodRawShape>(shape: Shape) => z.ZodObject<Shape>;
 
 /** `object`: z.strictObject or z.object. */
 export const expectationSchema = (object: ObjectOf) => {
-  const violation = object({ check: z.enum(CHECK_NAMES), class: z.enum(OVERLAP_CLASSES).optional() });
+  const violation = object({ check: z.enum(CHECK_NAMES), class: z.enum(VIOLATION_CLASSES).optional() });
   return z.discriminatedUnion('kind', [
     object({
       kind: z.literal('violations'),

@@ -1,4 +1,5 @@
 /** What a scenario says a lock will do: which violations must, and which may, appear. */
+import { BREACH_NAMES, type BreachClass, type BreachName, classOf } from './duty.ts';
 
 export const CHECK_NAMES = [
   'mutual-exclusion',
@@ -20,10 +21,14 @@ export type CheckName = (typeof CHECK_NAMES)[number];
 export const OVERLAP_CLASSES = ['undetermined', 'expired-grant', 'overrun', 'chained', 'split-brain'] as const;
 export type OverlapClass = (typeof OVERLAP_CLASSES)[number];
 
-/** A violation by check, and for `mutual-exclusion` by class. */
+/** The class of an overlap, or the way in which a duty was broken. */
+export type ViolationClass = OverlapClass | BreachClass;
+export const VIOLATION_CLASSES: readonly ViolationClass[] = [...OVERLAP_CLASSES, ...BREACH_NAMES.map(classOf)];
+
+/** A violation by check, and by class where it has one. */
 export interface Violation {
   readonly check: CheckName;
-  readonly class?: OverlapClass;
+  readonly class?: ViolationClass;
 }
 
 /** Failures that are accepted only where a fault brought them about. What goes wrong without a fault is never accepted. */
@@ -67,10 +72,10 @@ export const failsOccasionally = (expectation: Expectation | undefined): boolean
   expectation?.kind === 'violations' && !expectation.anyOf && expectation.required.length === 0 && expectation.allowed.length > 0;
 
 /** `mutual-exclusion:split-brain` as data. */
-type ViolationName = CheckName | `mutual-exclusion:${OverlapClass}`;
+type ViolationName = CheckName | `mutual-exclusion:${OverlapClass}` | BreachName;
 
 const asViolation = (name: ViolationName): Violation => {
-  const [check, class_] = name.split(':') as [CheckName, OverlapClass | undefined];
+  const [check, class_] = name.split(':') as [CheckName, ViolationClass | undefined];
   return { check, ...(class_ !== undefined && { class: class_ }) };
 };
 

@@ -34,6 +34,8 @@ export interface FaultEffects {
   readonly needsOwnProcess?: true;
   /** It can keep a holder from renewing or releasing its lock until the lease has ended. */
   readonly stallsHolder?: true;
+  /** The contender's wall clock is stepped. */
+  readonly movesContenderClock?: true;
   /** The contender dies. Its hold ends, and its key may stay. */
   readonly killsContender?: true;
   /** An asker is asked to cancel an acquire or a release. Only a custom lock can support that. */
@@ -61,7 +63,7 @@ const EFFECTS = {
   'stop-contender': { hitsContender: true, stallsHolder: true },
   'kill-contender': { hitsContender: true, killsContender: true, stallsHolder: true },
   'block-loop': { hitsContender: true, needsOwnProcess: true, stallsHolder: true },
-  'step-contender-clock': { hitsContender: true, needsOwnProcess: true },
+  'step-contender-clock': { hitsContender: true, movesContenderClock: true, needsOwnProcess: true },
   cancel: { cancels: true },
 } as const satisfies Readonly<Record<string, FaultEffects>>;
 

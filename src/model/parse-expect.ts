@@ -1,8 +1,9 @@
 /** Reads `--expect`. */
+import { BREACH_NAMES, classOf } from './duty.ts';
 import { UsageError } from './errors.ts';
-import { CHECK_NAMES, type Expectation, OVERLAP_CLASSES } from './expectation.ts';
+import { CHECK_NAMES, type Expectation, OVERLAP_CLASSES, type ViolationClass } from './expectation.ts';
 
-const FORMS = 'holds, violated, violated:<check>, violated:mutual-exclusion:<class>, unavailable or any';
+const FORMS = 'holds, violated, violated:<check>, violated:<check>:<class>, unavailable or any';
 
 export const SAFETY = ['mutual-exclusion', 'once-per', 'ledger', 'fencing', 'grant', 'continuity', 'release'] as const;
 
@@ -20,8 +21,8 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
   const check =
     CHECK_NAMES.find((name) => name === checkName) ?? refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
-  const overlap =
-    OVERLAP_CLASSES.find((name) => name === className) ??
-    refuse(`no class is called "${className}"; there are ${OVERLAP_CLASSES.join(', ')}`);
-  return { kind: 'violations', required: [{ check, class: overlap }], allowed: [] };
+  const breaches = BREACH_NAMES.filter((name) => name.startsWith(`${check}:`)).map(classOf);
+  const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
+  const known = classes.find((name) => name === className) ?? refuse(`no class is called "${className}"; there are ${classes.join(', ')}`);
+  return { kind: 'violations', required: [{ check, class: known }], allowed: [] };
 };

@@ -1,6 +1,6 @@
 /** What a run comes to: one verdict, from the results of the checks. */
 import type { Breach, PrecautionName } from './duty.ts';
-import type { CheckName, OverlapClass } from './expectation.ts';
+import type { CheckName, ViolationClass } from './expectation.ts';
 import type { Millis, Nanos } from './time.ts';
 
 /** In order of precedence: the first that applies is the run's. */
@@ -27,7 +27,7 @@ export interface Quote {
 /** One thing that a check found, with where in the history it stands. */
 export interface Finding {
   readonly check: CheckName;
-  readonly class?: OverlapClass;
+  readonly class?: ViolationClass;
   /** In words, complete by itself. */
   readonly text: string;
   readonly key?: string;
@@ -47,7 +47,7 @@ export interface Finding {
   readonly ofOverlap?: boolean;
   /** No fault excuses it: it happened before the first one or would have happened without any, or the program treated an error as a grant. */
   readonly withoutFault?: true;
-  /** The duty that the lock broke, and the lines that prove it. No fault excuses that. */
+  /** The duty that the lock broke, and the lines that prove it. It is never a limit of the lock's kind. */
   readonly breach?: Breach;
 }
 

@@ -126,9 +126,13 @@ export const failsWithoutFault = ({ verdict, checks }: CheckedRun): boolean =>
 export const acceptable = ({ verdict, checks }: CheckedRun): string[] => {
   if (verdict === 'unavailable') return ['unavailable'];
   if (verdict !== 'violated') return [];
-  const limitMissed = checks.some((check) => check.name === 'thresholds' && check.verdict === 'fail');
+  const isOutage = ({ name, verdict, findings }: CheckResult): boolean =>
+    verdict === 'fail' && (name === 'thresholds' || (!SAFETY.some((safety) => safety === name) && findings.some(({ breach }) => breach)));
   const byFault = violationsIn(checks).filter(({ withoutFault }) => !withoutFault);
-  return [...new Set(byFault.map((violation) => `violated:${violationInWords(violation)}`)), ...(limitMissed ? ['unavailable'] : [])];
+  return [
+    ...new Set(byFault.map((violation) => `violated:${violationInWords(violation)}`)),
+    ...(checks.some(isOutage) ? ['unavailable'] : []),
+  ];
 };
 
 const isSettled = ({ verdict, failure }: RunResult): boolean =>

@@ -14,6 +14,11 @@ export const isExpected = (finding: Finding, overlaps: readonly Finding[], expec
   if (expectation.kind === 'any') return true;
   if (expectation.kind !== 'violations') return false;
   const { required, allowed, accepted } = expectation;
+  // A lock that must fail may break any duty on the way. Otherwise only its whole name covers a breach.
+  if (finding.breach) {
+    const named = [...allowed, ...(finding.withoutFault ? [] : (accepted?.violations ?? []))];
+    return requiresViolation(expectation) || named.some((expected) => expected.class !== undefined && covers(expected, finding));
+  }
   const isNamed = (one: Finding): boolean =>
     [...required, ...allowed].some((expected) => covers(expected, one)) ||
     (!one.withoutFault && accepted !== undefined && accepted.violations.some((expected) => covers(expected, one)));

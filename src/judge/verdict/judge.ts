@@ -68,6 +68,9 @@ export const judge = (input: JudgeInput, stated: Expectation, reference?: Expect
   const exitCode = exitCodeOf(verdict, seen, stated, input.checks);
   const asExpected = exitCode === EXIT.asExpected;
   const failures = failuresOf(verdict, seen);
+  const breaches = [...seen.violations, ...seen.outages]
+    .filter(({ breach }) => breach)
+    .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
   const accepted = asExpected && failures ? whyAccepted(verdict, seen, expectation) : undefined;
   return {
     verdict,
@@ -77,7 +80,7 @@ export const judge = (input: JudgeInput, stated: Expectation, reference?: Expect
     exitCode,
     violations: [...new Set(seen.violations.map(violationInWords))],
     unexpected: seen.unexpected,
-    ...(reference && failures && { mistakes: mistakesAmong(failures, seen.overlaps, reference) }),
+    ...(reference && failures && { mistakes: mistakesAmong([...breaches, ...failures], seen.overlaps, reference) }),
     doubts: [...seen.unknown, ...seen.inconclusive],
   };
 };
@@ -138,10 +141,11 @@ const isExplainedByStall = ({ line, afterFault }: MissedStep, stalls: readonly F
   return stalls.some(({ lines }) => lines.includes(line)) && (afterFault || !expectsStall);
 };
 
-/** An unexpected violation always counts. An expected one counts only if every proof and coverage succeeded. */
-const verdictOf = ({ violations, unexpected, outages, unknown, inconclusive }: Observations): Verdict => {
+/** An unexpected violation or breach always counts. An expected one counts only if every proof and coverage succeeded. */
+const verdictOf = ({ violations, unexpected, outages, mayBeUnavailable, unknown, inconclusive }: Observations): Verdict => {
   if (unexpected.length > 0) return 'violated';
   if (unknown.length > 0) return 'unknown';
+  if (!mayBeUnavailable && violations.length === 0 && outages.some(({ breach }) => breach)) return 'unavailable';
   if (inconclusive.length > 0) return 'inconclusive';
   if (violations.length > 0) return 'violated';
   return outages.length > 0 ? 'unavailable' : 'holds';
@@ -152,8 +156,11 @@ const exitCodeOf = (verdict: Verdict, seen: Observations, expectation: Expectati
     case 'violated':
       if (seen.unexpected.length > 0) return EXIT.violated;
       if (!requiredMet(seen.violations, expectation)) return EXIT.inconclusive;
-      // An expected violation does not excuse a missed threshold, unless the lock may also be unavailable.
-      return checks.some(isMissedThreshold) && !seen.mayBeUnavailable ? EXIT.unavailable : EXIT.asExpected;
+      // An expected violation does not excuse a missed threshold or a broken duty, unless the lock may also be unavailable.
+      return (checks.some(isMissedThreshold) || (seen.outages.some(({ breach }) => breach) && !requiresViolation(expectation))) &&
+        !seen.mayBeUnavailable
+        ? EXIT.unavailable
+        : EXIT.asExpected;
     case 'unavailable':
       return seen.mayBeUnavailable && !requiresViolation(expectation) ? EXIT.asExpected : EXIT.unavailable;
     case 'holds':
@@ -183,6 +190,7 @@ const mistakesAmong = (failures: readonly Finding[], overlaps: readonly Finding[
   const isAvoidable = reference.kind === 'violations' && reference.avoidable === true;
   const shared = isAvoidable ? { violations: [] } : failuresOfEveryLock(reference);
   const isLimit = (finding: Finding): boolean => {
+    if (finding.breach) return false;
     if (!SAFETY.some((check) => check === finding.check)) return shared.unavailable === true && !finding.withoutFault;
     // Any lock can refuse to extend a lost lease.
     if (finding.check === 'continuity' && !shared.violations.some((violation) => covers(violation, finding))) return false;
@@ -211,11 +219,11 @@ const violationsOf = ({ name, findings }: CheckResult): readonly Finding[] => {
   return counting.length > 0 ? counting : [{ check: name, text: `The check ${name} failed.`, contenders: [], lines: [], counts: true }];
 };
 
-/** An acceptance covers only the outages that a fault caused. */
+/** An acceptance covers only the outages that a fault caused, and no broken duty. */
 const allowsOutages = (expectation: Expectation, outages: readonly Finding[]): boolean =>
   expectation.kind !== 'violations' ||
   expectation.orUnavailable === true ||
-  (expectation.accepted?.unavailable === true && outages.every(({ withoutFault }) => !withoutFault));
+  (expectation.accepted?.unavailable === true && outages.every(({ withoutFault, breach }) => !withoutFault && !breach));
 
 const isMissedThreshold = ({ name, verdict }: CheckResult): boolean => name === 'thresholds' && verdict === 'fail';
 

@@ -52,6 +52,7 @@ export const beginLineOf = (
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),
     ...(isLongWork(story) && lock.customLock && hasHiddenLease(lock.customLock) && { hiddenTtl: ttl }),
+    ...(lock.customLock && hasHiddenLease(lock.customLock) && { askedTtl: ttl }),
     nodes,
     expectation,
     ...(reference && { reference }),

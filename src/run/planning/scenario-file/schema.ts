@@ -1,8 +1,9 @@
 /** The form of a scenario file. Editors show its descriptions: docs/scenario.schema.json is generated from it. */
 import { z } from 'zod';
+import { BREACH_NAMES } from '../../../model/duty.ts';
 import { CHECK_NAMES, OVERLAP_CLASSES } from '../../../model/expectation.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
-import { parseExpect } from '../../../model/parse-expect.ts';
+import { parseExpect, SAFETY } from '../../../model/parse-expect.ts';
 import { ASKER_NAME, LOCK_FEATURES, LOCK_KINDS, MOST_ASKERS, TRIGGER_EVENTS } from '../../../model/scenario.ts';
 import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 
@@ -27,6 +28,7 @@ const EXPECTATIONS = [
   'violated',
   ...CHECK_NAMES.map((check) => `violated:${check}` as const),
   ...OVERLAP_CLASSES.map((overlap) => `violated:mutual-exclusion:${overlap}` as const),
+  ...BREACH_NAMES.filter((name) => SAFETY.some((check) => name.startsWith(check))).map((name) => `violated:${name}` as const),
   'unavailable',
   'any',
 ] as const;

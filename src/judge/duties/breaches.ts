@@ -1,0 +1,39 @@
+/** Judges the six duties of a lock, and adds each broken one to the check that it is named after. */
+import { BREACHES } from '../../model/duty.ts';
+import type { CheckResult, Finding } from '../../model/verdict.ts';
+import { enterOnlyOnGrant } from './enter-on-grant.ts';
+import type { Evidence } from './evidence.ts';
+import { heedRefusal } from './heed-refusal.ts';
+import { keepIt } from './keep.ts';
+import { letGo } from './let-go.ts';
+import { lossesIn } from './losses.ts';
+import { findingOf } from './proof.ts';
+import { stallsIn } from './stalls.ts';
+import { touchOnlyYourOwn } from './touch-own.ts';
+import { wakeUp } from './wake-up.ts';
+
+/** The first finding of each kind of breach, the earliest first: it may have caused the others. */
+export const breachesIn = (evidence: Evidence): Finding[] => {
+  const [losses, stalls] = [lossesIn(evidence), stallsIn(evidence)];
+  const duties = [
+    enterOnlyOnGrant(evidence),
+    touchOnlyYourOwn(evidence),
+    heedRefusal(evidence, losses),
+    keepIt(evidence, losses),
+    letGo(evidence, stalls),
+    wakeUp(evidence, stalls),
+  ];
+  const findings = new Map<string, Finding>();
+  for (const duty of duties)
+    for (const accusation of duty)
+      if (accusation && !findings.has(accusation.name)) findings.set(accusation.name, findingOf(accusation, evidence));
+  return [...findings.values()].toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
+};
+
+export const withBreaches = <C extends CheckResult>(check: C, breaches: readonly Finding[]): C => {
+  const own = breaches.filter((finding) => finding.check === check.name);
+  const name = own[0]?.breach?.name;
+  if (name === undefined) return check;
+  const measured = { what: `the duty "${BREACHES[name].duty}"`, value: 'broken' };
+  return { ...check, verdict: 'fail', measured, findings: [...own, ...check.findings] };
+};

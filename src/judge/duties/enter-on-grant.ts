@@ -1,0 +1,107 @@
+/** Enter only on a grant: at some moment of the attempt, the deciding servers had the contender's entry, and no other was ahead of it. */
+import { arrangementOf } from '../../history/quorum.ts';
+import { plural } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import { type Entry, STORE } from './entries.ts';
+import { type Evidence, LAG, lastWrite, storesOf } from './evidence.ts';
+import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
+import { type HeldTurn, NEVER } from './turns.ts';
+
+/** An entry may be a grant for somebody else: some locks hand themselves over in a release. */
+const isOwnersAlone = (entry: Entry, at: Nanos, evidence: Evidence): boolean => {
+  const sentAt = evidence.earliest(lastWrite(entry, at));
+  return evidence.turnsAt(entry, sentAt).some(({ exited }) => sentAt < (exited?.at ?? NEVER));
+};
+
+/** The older entry that stayed longest, if the entry is a place in a queue. */
+const predecessorOf = (entry: Entry, evidence: Evidence): Entry | undefined =>
+  evidence
+    .entriesOfKey(entry.key, entry.from)
+    .filter((other) => evidence.isMutex && entry.created.queued && other.created.queued && other.created.line < entry.created.line)
+    .reduce<Entry | undefined>((last, other) => (!last || other.to > last.to ? other : last), undefined);
+
+const wasFirst = (entry: Entry, { entered }: HeldTurn, evidence: Evidence): boolean => {
+  const ahead = predecessorOf(entry, evidence);
+  if (!ahead) return true;
+  if (!ahead.ended) return ahead.to < evidence.end;
+  return ahead.ended.line < (entry.ended?.line ?? NEVER) && evidence.earliest(ahead.ended) <= entered.at;
+};
+
+const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+  const { asker, process, key, from, entered } = turn;
+  const { stores, quorum } = evidence;
+  const entries = evidence.entriesOfKey(key, from, entered.at + 2 * LAG).filter(({ created }) => evidence.earliest(created) <= entered.at);
+  const own = entries.filter((entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, evidence));
+  const granting = storesOf(own.filter((entry) => wasFirst(entry, turn, evidence)));
+  if (granting.size >= quorum) return undefined;
+  const exchanges = evidence.lockExchanges(process, from, entered.at);
+  const hasAnswered = (store: string): boolean => store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
+  const unwatched = stores.filter((store) => !evidence.isWatched(store, from, entered.at + LAG));
+  const mayHaveGranted = unwatched.filter((store) => !granting.has(store) && hasAnswered(store));
+  if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || entered.at + LAG > evidence.end)
+    return undefined;
+
+  const lastAnswer = exchanges.findLast(({ reply }) => reply) ?? exchanges.at(-1);
+  const lines = [...askLine(turn), ...(lastAnswer ? [exchangeLine(lastAnswer)] : []), ...enterLine(turn)];
+  const accused = { contenders: [asker], key } as const;
+  if (granting.size > 0)
+    return {
+      ...accused,
+      name: 'grant:minority',
+      text: `${asker} entered with its key on ${granting.size} of ${plural(stores.length, 'server')}.`,
+      advice: `Enter only if ${quorum} of the ${stores.length} servers have granted the lock. A server that does not answer has not.`,
+      proof: [...lines, ...own.map(({ created }) => changeLine(created))],
+    };
+  const place = own.at(-1);
+  const ahead = place && predecessorOf(place, evidence);
+  if (place?.ended && place.to < entered.at)
+    return {
+      ...accused,
+      name: 'grant:lost-place',
+      text: `${asker} entered after its place in the queue was gone.`,
+      advice: 'When the wait is over, check that your own entry still exists. If it does not, fail or join the queue again.',
+      proof: [...lines, changeLine(place.created), changeLine(place.ended, `${asker}'s place is gone`)],
+    };
+  if (place && ahead)
+    return {
+      ...accused,
+      name: 'grant:out-of-turn',
+      text: `${asker} entered while the entry of ${ahead.owner ?? 'another contender'} was ahead of its own.`,
+      advice: 'After each wake-up, read the whole queue again. Enter only if your entry is the first.',
+      proof: [...lines, changeLine(ahead.created, 'first in the queue'), changeLine(place.created, 'behind it')],
+    };
+  const holder = entries.findLast(({ to }) => to > entered.at);
+  return {
+    ...accused,
+    name: 'grant:no-grant',
+    text: `${asker} entered, and no server had granted it the lock${holder ? `: the key was ${holder.owner}'s` : ''}.`,
+    advice: 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
+    proof: [...lines, ...(holder ? [changeLine(holder.created, `the key is ${holder.owner}'s`)] : [])],
+  };
+};
+
+const WAIT = /^WAIT [1-9]/i;
+
+const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+  const { asker, process, key, from, entered } = turn;
+  const wait = evidence.lockExchanges(process, from, entered.at).findLast(({ text }) => WAIT.test(text));
+  const grant = evidence.ownEntries(turn, from, entered.at).at(-1)?.created;
+  if (wait?.reply?.text !== '0' || wait.reply.at > entered.at || grant?.exchange?.connection !== wait.connection) return undefined;
+  if (grant.exchange.at > wait.at) return undefined;
+  return {
+    name: 'grant:ignored-wait',
+    contenders: [asker],
+    key,
+    text: `${asker} entered although WAIT answered that no replica had its key.`,
+    advice: 'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
+    proof: [changeLine(grant), exchangeLine(wait, 'no replica has the key'), ...enterLine(turn)],
+  };
+};
+
+export function* enterOnlyOnGrant(evidence: Evidence): Generator<Accusation | undefined> {
+  const hasReplicas = arrangementOf(evidence.run.begin.topology)?.abilities.includes('replication');
+  for (const turn of evidence.holds.filter(({ asked }) => asked)) {
+    yield withoutGrant(turn, evidence);
+    if (hasReplicas) yield despiteWait(turn, evidence);
+  }
+}

@@ -1,0 +1,89 @@
+/** Heed a refusal: a lock whose key is gone must not set it again in silence, or go on as if its renewals had succeeded. */
+import { grouped } from '../../model/grouped.ts';
+import { plural } from '../../model/phrases.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { Exchange } from './entries.ts';
+import { type Evidence, renewalsOf, storesOf } from './evidence.ts';
+import type { Loss } from './losses.ts';
+import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
+
+/** The time that a lock gets to tell its holder. */
+export const REACTION: Nanos = nanos(400);
+/** Requests that are closer belong to one renewal. */
+const ROUND: Nanos = nanos(100);
+
+const TELL = 'Stop renewing, and tell the holder: a program prints `lost KEY`.';
+
+const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | undefined => {
+  const { asker, key, exited } = turn;
+  const own = evidence.ownEntries(turn, change.at, exited?.at ?? evidence.end);
+  const retaken = own.find(({ created, from }) => {
+    const isLater = created.line > change.line && (created.exchange?.at ?? 0) > turn.entered.at;
+    const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND && other.to > from)).size >= evidence.quorum;
+    return isLater && hasQuorum && evidence.workedOnAfter(turn, created.exchange?.reply?.at ?? evidence.end) > REACTION;
+  });
+  // Another asker of the process may have taken the free lock.
+  if (!retaken || evidence.turnsAt(retaken, retaken.from - ROUND, retaken.from + REACTION).length > 1) return undefined;
+  return {
+    name: 'continuity:silent-retake',
+    contenders: [asker],
+    key,
+    text: `${asker} had lost its key, set it again, and worked on as if it had held the lock throughout.`,
+    advice: `Renew only a key that still has your token. If it is gone, another holder may have been inside. ${TELL}`,
+    proof: [...enterLine(turn), changeLine(change), changeLine(retaken.created, 'and the key is back'), ...endLine(turn)],
+  };
+};
+
+/** The first two renewals on one server that the holder has heard of and outlasted. */
+const twoRounds = (exchanges: readonly Exchange[], { turn }: Loss, evidence: Evidence): readonly Exchange[] | undefined => {
+  const [first] = exchanges;
+  const second = exchanges.find(({ at }) => first?.reply && at > first.reply.at + ROUND);
+  return first && second?.reply && evidence.workedOnAfter(turn, second.reply.at) > REACTION ? [first, second] : undefined;
+};
+
+const ignoredRefusal = (loss: Loss, renewalShapes: ReadonlySet<string>, evidence: Evidence): Accusation | undefined => {
+  const { turn, change } = loss;
+  const { asker, process, key, exited } = turn;
+  const { stores, quorum } = evidence;
+  const end = exited?.at ?? evidence.end;
+  // The renewals of another hold, or of a key that was taken again, are no refusals.
+  if (evidence.turnsAt({ owner: process, key }, change.at, end).length > 1 || !turn.asked) return undefined;
+  const own = evidence.ownEntries(turn, change.at, end);
+  if (storesOf(own.filter(({ to }) => to > change.at + ROUND)).size >= quorum) return undefined;
+  const answered = evidence
+    .lockExchanges(process, change.at, end)
+    .filter(({ shape, reply }) => reply && !reply.error && renewalShapes.has(shape));
+  const roundsOf = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
+    [...grouped(exchanges, ({ node }) => node).values()]
+      .flatMap((ofNode) => [twoRounds(ofNode, loss, evidence) ?? []])
+      .filter(({ length }) => length > 0);
+  const refusals = roundsOf(answered.filter(({ changes }) => changes.length === 0));
+  const renewals = roundsOf(answered.filter(({ changes }) => changes.length > 0));
+  const accusation = (rounds: readonly Exchange[], remark: string) => ({
+    contenders: [asker] as const,
+    key,
+    proof: [...enterLine(turn), changeLine(change), ...rounds.map((one) => exchangeLine(one, remark)), ...endLine(turn)],
+  });
+  if (refusals[0] && refusals.length > (quorum === 1 ? 0 : stores.length - quorum))
+    return {
+      ...accusation(refusals[0], 'nothing was renewed'),
+      name: 'continuity:ignored-refusal',
+      text: `${asker} had lost its key. Its renewals were refused, and it sent further ones and worked on.`,
+      advice: `A renewal that changes nothing means that the lock is lost. ${TELL}`,
+    };
+  if (!renewals[0] || quorum === 1) return undefined;
+  return {
+    ...accusation(renewals[0], 'on a minority'),
+    name: 'continuity:minority-renewal',
+    text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
+    advice: `A renewal counts only if ${quorum} of the ${stores.length} servers confirm it. Otherwise the lease runs out. ${TELL}`,
+  };
+};
+
+export function* heedRefusal(evidence: Evidence, losses: readonly Loss[]): Generator<Accusation | undefined> {
+  const renewalShapes = new Set(evidence.entries.flatMap(renewalsOf).flatMap(({ exchange }) => exchange?.shape ?? []));
+  for (const loss of losses) {
+    if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
+    yield silentRetake(loss, evidence) ?? ignoredRefusal(loss, renewalShapes, evidence);
+  }
+}

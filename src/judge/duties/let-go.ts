@@ -1,0 +1,126 @@
+/** Let go: after its release, refusal or death, nothing of a contender keeps the others out for longer than the servers need. */
+import { span } from '../../model/phrases.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { Entry } from './entries.ts';
+import { type Evidence, LAG, lastWrite, renewalsOf, storesOf } from './evidence.ts';
+import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
+import { patienceOf, type Stall } from './stalls.ts';
+import type { HeldTurn, Turn } from './turns.ts';
+
+/** What a busy server may need beyond a lease or a session. */
+export const GRACE: Nanos = nanos(1_500);
+
+/** The last turn of the entry's owner before this time. */
+const lastTurn = (entry: Entry, before: Nanos, evidence: Evidence): Turn | undefined =>
+  evidence.turnsAt(entry, evidence.earliest(entry.created), before).at(-1);
+
+/** How the turn ended: its last request, and its exit or death. */
+const endOf = (turn: Turn | undefined, before: Nanos, evidence: Evidence): Accusation['proof'] => {
+  if (!turn) return [];
+  const last = evidence.lockExchanges(turn.process, turn.from, Math.min(turn.to, before)).findLast(({ changes }) => changes.length === 0);
+  return [...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0) ? [exchangeLine(last)] : []), ...endLine(turn)];
+};
+
+const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined => {
+  const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
+    const idleSince = (exchange?.at ?? 0) - nanos(ttl ?? Number.POSITIVE_INFINITY);
+    return exchange && idleSince > entry.from && evidence.turnsAt(entry, idleSince, exchange.at + LAG).length === 0;
+  });
+  const turn = renewal && lastTurn(entry, renewal.at, evidence);
+  // A self-driven program does not report an attempt, so it may still be about to enter.
+  if (!renewal || !turn || renewal.at + LAG > evidence.end) return undefined;
+  return {
+    name: 'residue:still-renewed',
+    contenders: [turn.asker],
+    key: turn.key,
+    text: `${turn.asker} still renewed its key ${span(turn.to, renewal.at)} after its ${turn.entered ? 'release' : 'attempt'} had ended.`,
+    advice: `Stop the renewal whenever ${turn.entered ? 'a release' : 'an attempt'} ends, also with an error. The key then expires.`,
+    proof: [changeLine(entry.created), ...endOf(turn, renewal.at, evidence), changeLine(renewal, 'and nobody holds the lock')],
+  };
+};
+
+/** The entry was made for an attempt that is over, or its owner has queued again behind it. */
+const isAbandoned = (entry: Entry, { from, to }: Stall, evidence: Evidence): boolean => {
+  const makers = evidence.turnsAt(entry, evidence.earliest(entry.created));
+  const hasSuccessor = evidence
+    .entriesOfKey(entry.key, to)
+    .some((other) => other.owner === entry.owner && other.node === entry.node && other.from > entry.from);
+  return makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + GRACE) || (entry.created.queued === true && hasSuccessor);
+};
+
+const blocking = (stall: Stall, evidence: Evidence): Accusation | undefined => {
+  const { from, to, turns } = stall;
+  const [waiter] = turns;
+  if (to - from - evidence.paused(waiter.process, from, to) < patienceOf(evidence) + GRACE) return undefined;
+  const lasting = evidence.entriesOfKey(waiter.key, from + LAG).filter((entry) => entry.to >= to - LAG);
+  if (storesOf(lasting).size <= (evidence.quorum === 1 ? 0 : evidence.stores.length - evidence.quorum)) return undefined;
+  const [entry] = lasting;
+  if (entry?.owner === undefined || evidence.run.begin.staysWhenFree || !evidence.isMutex) return undefined;
+  const { owner, key, created } = entry;
+  const hasNoEnd = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
+  const turn = evidence.turnsAt(entry, evidence.earliest(created))[0];
+  if (!(hasNoEnd || (created.ephemeral && !turn?.died && isAbandoned(entry, stall, evidence)))) return undefined;
+  const accused = {
+    contenders: [owner, ...(waiter.process === owner ? [] : [waiter.asker])] as const,
+    key,
+    proof: [
+      changeLine(created, hasNoEnd ? 'without an expiry' : undefined),
+      ...endOf(turn, to, evidence),
+      ...askLine(waiter).map((line) => ({ ...line, outcome: `and waits for ${span(line.at, to)}` })),
+    ],
+  };
+  const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while nobody held the lock and no fault was on.`;
+  return hasNoEnd
+    ? {
+        ...accused,
+        name: 'residue:no-expiry',
+        text: `${owner} left ${key} behind without an expiry. ${harm}`,
+        advice: 'Give the key an expiry in the request that creates it, such as SET … NX PX.',
+      }
+    : {
+        ...accused,
+        name: 'residue:abandoned-entry',
+        text: `${owner} left its entry in ${key} behind, and its session keeps that alive. ${harm}`,
+        advice:
+          'After an error, look for your own entry and delete it, or end the session. A request without a reply may have been applied.',
+      };
+};
+
+/** A release needs this much time without a fault, and the key this much time to live. */
+const TIME_TO_RELEASE: Nanos = nanos(400);
+
+const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evidence: Evidence): Accusation | undefined => {
+  const { asker, process, key, entered, exited } = turn;
+  if (exited?.how !== 'done') return undefined;
+  const own = evidence.ownEntries(turn, exited.at).filter(({ from }) => from < entered.at + LAG);
+  const [entry] = own;
+  if (!entry || storesOf(own).size < evidence.quorum || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
+  const write = lastWrite(entry, exited.at);
+  const timeLeft = entry.to - exited.at;
+  // A lock may skip its release when its lease is nearly over by its own clock.
+  if (timeLeft - evidence.paused(process, exited.at, entry.to) < Math.max(TIME_TO_RELEASE, (entry.to - evidence.earliest(write)) / 3))
+    return undefined;
+  const sent = evidence.lockExchanges(process, turn.asked ? exited.at : Math.max(entry.from, exited.at - LAG), entry.to);
+  const isDisturbed =
+    evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).length > 0 ||
+    evidence.hasLostConnection(process, entry.from, entry.to) ||
+    evidence.turnsAt(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
+  if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) return undefined;
+  return {
+    name: 'residue:never-released',
+    contenders: [asker],
+    key,
+    text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until it expired.`,
+    advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
+    proof: [changeLine(entry.created), ...endLine(turn), changeLine(entry.ended, 'no release was sent')],
+    faultsSince: entry.from - GRACE,
+  };
+};
+
+export function* letGo(evidence: Evidence, stalls: readonly Stall[]): Generator<Accusation | undefined> {
+  for (const entry of evidence.entries) yield stillRenewed(entry, evidence);
+  for (const stall of stalls) yield blocking(stall, evidence);
+  const releases = evidence.entries.filter(({ ended, owner }) => ended?.what === 'deleted' && ended.by === owner);
+  const releaseShapes = new Set(releases.flatMap(({ ended }) => ended?.exchange?.shape ?? []));
+  if (releaseShapes.size > 0) for (const turn of evidence.holds) yield neverReleased(turn, releaseShapes, evidence);
+}

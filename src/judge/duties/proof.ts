@@ -1,0 +1,93 @@
+/** Makes the finding of a broken duty, with the lines that prove it. */
+import { type BreachName, classOf, type ProofLine } from '../../model/duty.ts';
+import type { CheckName } from '../../model/expectation.ts';
+import { span } from '../../model/phrases.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { Finding } from '../../model/verdict.ts';
+import type { Change, Exchange } from './entries.ts';
+import type { Evidence } from './evidence.ts';
+import type { Turn } from './turns.ts';
+
+/** A shorter delay is not worth a word. */
+const NOTABLE: Nanos = nanos(100);
+const FAULTS_SHOWN = 2;
+
+const nameOf = ({ key, entry }: Change): string => (entry === undefined ? key : `${entry} in ${key}`);
+
+export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change] }: Exchange, remark?: string): ProofLine => {
+  const arrival = change && change.at - at > NOTABLE ? `arrived after ${span(at, change.at)}` : undefined;
+  const delivery = reply && reply.at - (change?.at ?? at) > NOTABLE ? `answered after ${span(at, reply.at)}` : undefined;
+  return {
+    at,
+    line,
+    actor: by,
+    node,
+    text,
+    outcome: [reply?.text ?? 'no reply', arrival ?? delivery, remark].filter((part) => part !== undefined).join(', '),
+    ...(change && { arrivedAt: change.at }),
+    ...(reply && { answeredAt: reply.at }),
+  };
+};
+
+const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
+  created: 'is created',
+  overwritten: 'is overwritten',
+  renewed: 'is renewed',
+  deleted: 'is deleted',
+  expired: 'expires',
+  dropped: 'is dropped by the server',
+};
+
+/** The request that made the change, or else the change itself. */
+export const changeLine = (change: Change, remark?: string): ProofLine => {
+  const { exchange, command, at, line, node = 'servers', what } = change;
+  if (exchange) return exchangeLine({ ...exchange, text: command ? `${exchange.text}: ${command}` : exchange.text }, remark);
+  return { at, line, actor: node, text: `${nameOf(change)} ${HAPPENINGS[what]}`, ...(remark !== undefined && { outcome: remark }) };
+};
+
+export const askLine = ({ asker, asked }: Turn): ProofLine[] => (asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : []);
+
+export const enterLine = ({ asker, entered }: Turn): ProofLine[] => (entered ? [{ ...entered, actor: asker, text: 'enters' }] : []);
+
+const EXITS = { done: 'leaves', left: 'has left', lost: 'reports that it has lost the lock', died: 'dies' } as const;
+
+/** How its hold ended, or its death. */
+export const endLine = ({ asker, exited, died }: Turn): ProofLine[] => {
+  if (exited) return [{ at: exited.at, line: exited.line, actor: asker, text: EXITS[exited.how] }];
+  return died ? [{ ...died, actor: asker, text: EXITS.died }] : [];
+};
+
+export interface Accusation {
+  readonly name: BreachName;
+  /** The contender whose lock is at fault, then those that it has harmed. */
+  readonly contenders: readonly [string, ...string[]];
+  readonly key: string;
+  /** What happened, in a sentence. */
+  readonly text: string;
+  readonly advice: string;
+  readonly proof: readonly ProofLine[];
+  /** Faults of the culprit from this time on are part of the proof. Default: from its first line. */
+  readonly faultsSince?: Nanos;
+}
+
+export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, evidence: Evidence): Finding => {
+  const times = lines.map(({ at }) => at);
+  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const faults = evidence
+    .faultsOn(contenders[0], faultsSince ?? from, to)
+    .slice(-FAULTS_SHOWN)
+    .map(({ injectAt, injectLine, words }): ProofLine => ({ at: injectAt, line: injectLine, actor: 'test', text: words }));
+  const proof = [...new Map([...faults, ...lines].map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
+  return {
+    check: name.slice(0, name.indexOf(':')) as CheckName,
+    class: classOf(name),
+    text,
+    key,
+    contenders,
+    from,
+    to,
+    lines: proof.map(({ line }) => line).toSorted((one, other) => one - other),
+    counts: true,
+    breach: { name, advice, proof },
+  };
+};

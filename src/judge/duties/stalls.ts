@@ -1,0 +1,61 @@
+/** Finds the times in which an asker waited, nobody held the lock, and no fault was on. */
+import type { TimeSpan } from '../../history/time-span.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { grouped } from '../../model/grouped.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { Evidence } from './evidence.ts';
+import { SpanIndex } from './span-index.ts';
+import type { Turn } from './turns.ts';
+
+export interface Stall extends TimeSpan {
+  /** The attempts of one asker, one after the other. */
+  readonly turns: readonly [Turn, ...Turn[]];
+}
+
+/** An asker that is refused, and asks again within this time, still waits. */
+const RETRY: Nanos = nanos(1_500);
+/** No duty is judged on a shorter stall. */
+const SHORTEST: Nanos = nanos(1_000);
+
+const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
+  const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]] }[] = [];
+  for (const turn of turns) {
+    const [last, to] = [waits.at(-1), Math.min(turn.entered?.at ?? turn.to, end)];
+    if (!last || last.turns.at(-1)?.entered || turn.from - last.to > RETRY) waits.push({ from: turn.from, to, turns: [turn] });
+    else {
+      last.turns.push(turn);
+      last.to = to;
+    }
+  }
+  return waits;
+};
+
+const without = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
+  const parts: Stall[] = [];
+  let { from } = stall;
+  for (const span of [...busy, { from: stall.to, to: stall.to }]) {
+    if (span.from - from > SHORTEST) parts.push({ ...stall, from, to: span.from });
+    from = Math.max(from, span.to);
+  }
+  return parts;
+};
+
+export const stallsIn = ({ turns, holds, run, end }: Evidence): Stall[] => {
+  // A dead contender is in nobody's way.
+  const faults = run.faults.all.map(({ kind, injectAt, healedAt }) => ({
+    from: injectAt,
+    to: effectsOf(kind).killsContender ? injectAt : healedAt,
+  }));
+  const busy = new SpanIndex([...faults, ...holds.map(({ entered, exited }) => ({ from: entered.at, to: exited?.at ?? end }))]);
+  const askers = grouped(
+    turns.filter(({ asked }) => asked),
+    ({ asker }) => asker,
+  );
+  return [...askers.values()]
+    .flatMap((ofAsker) => waitsOf(ofAsker, end))
+    .filter(({ from, to }) => to - from > SHORTEST)
+    .flatMap((wait) => without(wait, busy.touching(wait.from, wait.to)));
+};
+
+/** The longest time for which the servers, or the lock's own rule, may keep the lock for an owner that has vanished. */
+export const patienceOf = ({ run: { lock, begin } }: Evidence): Nanos => lock.outlivesOwner || nanos(begin.askedTtl ?? 0);

@@ -1,0 +1,88 @@
+/** Touch only your own: no request deletes, overwrites or prolongs the entry of another holder. Taking over an expired record is no breach. */
+import { isRedis } from '../../history/quorum.ts';
+import type { BreachName } from '../../model/duty.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { Change, Entry } from './entries.ts';
+import { type Evidence, LAG, lastWrite } from './evidence.ts';
+import { type Accusation, changeLine, enterLine, exchangeLine } from './proof.ts';
+import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
+
+/** Two servers' clocks, and two lines of the tap, agree on an expiry to this much. */
+const ROUNDING: Nanos = nanos(20);
+
+const WRONGS = {
+  deleted: { name: 'release:foreign-delete', verb: 'deleted', action: 'delete' },
+  overwritten: { name: 'release:foreign-overwrite', verb: 'overwrote', action: 'write' },
+  renewed: { name: 'release:foreign-renewal', verb: 'prolonged', action: 'renew' },
+} as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string; action: string }>>;
+
+/** The hold that rested on this entry at that time. */
+const holdOn = (entry: Entry, at: Nanos, evidence: Evidence): HeldTurn | undefined =>
+  evidence
+    .turnsAt(entry, at)
+    .filter(wasHeld)
+    .find((turn) => {
+      const latest = evidence.ownEntries(turn, entry.from, Math.max(at, turn.entered.at)).findLast(({ node }) => node === entry.node);
+      return at < (turn.exited?.at ?? NEVER) && (latest === entry || latest?.created.request === entry.created.request);
+    });
+
+/** A contender that acquires may find a record that has expired by the lock's own rule, which the servers do not know. */
+const mayTakeOver = (change: Change, entry: Entry, evidence: Evidence): boolean => {
+  const sentAt = evidence.earliest(change);
+  const turns = evidence.turnsAt({ owner: change.by, key: entry.key }, sentAt);
+  const isAcquiring = evidence.run.lock.evidence === 'self-driven' || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
+  if (!isAcquiring) return false;
+  const write = lastWrite(entry, change.at);
+  const movesClock = evidence
+    .faultsOn(change.by ?? '', write.at, change.at)
+    .some(({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock);
+  return movesClock || change.at - evidence.earliest(write) > (write.ttl === undefined ? LAG : nanos(write.ttl) / 2);
+};
+
+const prolongs = (change: Change, entry: Entry, evidence: Evidence): boolean => {
+  const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
+  if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + ROUNDING) return false;
+  // A key with entries of several contenders has one time to live.
+  return !evidence
+    .entriesOfKey(entry.key, change.at, change.at + ROUNDING)
+    .some(({ owner, node }) => owner === change.by && node === entry.node);
+};
+
+const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | undefined => {
+  const { by: culprit, what, exchange } = change;
+  if (culprit === undefined || culprit === entry.owner || !(what === 'deleted' || what === 'overwritten' || what === 'renewed'))
+    return undefined;
+  if (what !== 'deleted' && !evidence.isMutex) return undefined;
+  const victim = holdOn(entry, change.at, evidence);
+  if (!victim || (what === 'renewed' ? !prolongs(change, entry, evidence) : mayTakeOver(change, entry, evidence))) return undefined;
+  const { name, verb, action } = WRONGS[what];
+  const turn = evidence.turnsAt({ owner: culprit, key: entry.key }, evidence.earliest(change)).at(-1);
+  const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find((at) => at !== undefined && at <= evidence.earliest(change));
+  // It may have checked whose key it is, in a request of its own.
+  const check = evidence
+    .lockExchanges(culprit, since ?? change.at, evidence.earliest(change))
+    .findLast(({ id, node, changes }) => id !== exchange?.id && node === exchange?.node && changes.length === 0);
+  const isAcquire = what === 'overwritten' && turn?.asked !== undefined && since === turn.from;
+  const means = isRedis(evidence.run.begin) ? (isAcquire ? 'SET … NX, or a script' : 'a script') : 'a conditional request';
+  return {
+    name,
+    contenders: [culprit, victim.asker],
+    key: victim.key,
+    text: `${culprit} ${verb} ${entry.key}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
+    advice: isAcquire ? `Check and take the lock in one request: ${means}.` : `Compare the token and ${action} in one request: ${means}.`,
+    proof: [
+      ...(check ? [exchangeLine(check)] : []),
+      changeLine(entry.created),
+      ...(victim.entered.at < change.at ? enterLine(victim) : []),
+      changeLine(change, `and the key was ${victim.asker}'s`),
+    ],
+  };
+};
+
+export function* touchOnlyYourOwn(evidence: Evidence): Generator<Accusation | undefined> {
+  for (const entry of evidence.entries) {
+    const renewals = entry.updates.filter(({ what }) => what === 'renewed');
+    for (const change of [...renewals, ...(entry.ended ? [entry.ended] : [])]) yield accuse(change, entry, evidence);
+  }
+}

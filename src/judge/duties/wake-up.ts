@@ -1,0 +1,134 @@
+/** Wake up: a waiter that runs and is connected gets a lock that is free. Backoff, lock delays and fair queues are no breach. */
+import { span } from '../../model/phrases.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { Entry, Exchange } from './entries.ts';
+import { type Evidence, LAG } from './evidence.ts';
+import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
+import { patienceOf, type Stall } from './stalls.ts';
+
+/** A waiter that is notified of a release takes the lock within this time, also on a busy machine. */
+const PROMPT: Nanos = nanos(1_500);
+/** Any other waiter may pause for this long beyond the patience, */
+const BACKOFF: Nanos = nanos(5_000);
+/** or for so many times its slowest handover without a fault. */
+const SLOWDOWN = 3;
+
+/** Errors of a server that cannot grant a lock to anybody. */
+const UNREADY = /^(LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|TRYAGAIN|OOM|MISCONF|BUSY)/;
+
+/** The lock was the waiter's to take from `from` to the end of the stall. */
+interface Opening {
+  readonly from: Nanos;
+  /** The entry that was in its way last. */
+  readonly last: Entry | undefined;
+  /** Its own place in a queue. */
+  readonly place: Entry | undefined;
+}
+
+const openingOf = ({ from, to, turns: [{ key, process }] }: Stall, evidence: Evidence): Opening | undefined => {
+  if (!evidence.stores.every((store) => evidence.isWatched(store, from, to))) return undefined;
+  // The grant that ends the stall is in nobody's way.
+  const entries = evidence.entriesOfKey(key, from - LAG, to - LAG);
+  const [first] = entries.filter((entry) => entry.to >= to - LAG);
+  if (first && !(first.created.queued && first.owner === process)) return undefined;
+  const last = entries
+    .filter((entry) => entry.from < (first?.from ?? to) && entry !== first)
+    .toSorted((one, other) => other.to - one.to)[0];
+  return { from: Math.max(from, last?.to ?? from, first?.from ?? from), last, place: first };
+};
+
+/** How long waiters took to enter after a release, where no fault met them. */
+const handoversIn = (evidence: Evidence): Nanos[] =>
+  evidence.holds.flatMap(({ key, process, from, entered, asked }) => {
+    const released = evidence.entriesOfKey(key, from, entered.at).findLast(({ owner, to }) => owner !== process && to <= entered.at);
+    const isCalm = asked && released?.ended?.what === 'deleted' && evidence.faultsOn(process, from, entered.at).length === 0;
+    return isCalm ? [entered.at - released.to] : [];
+  });
+
+const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], evidence: Evidence): Nanos => {
+  const { process, from } = stall.turns[0];
+  const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
+  // Its notification cannot have been lost on the way, or have gone to another waiter.
+  const wasNotified =
+    last?.ended?.what === 'deleted' &&
+    last.owner !== process &&
+    evidence.exchanges(process, from, stall.to).some(({ listens }) => listens) &&
+    !evidence.hasLostConnection(process, from, stall.to) &&
+    evidence.turns.every((turn) => turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to);
+  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? PROMPT : patienceOf(evidence) + BACKOFF);
+};
+
+const neverGranted = ({ to, turns }: Stall, { from }: Opening, sent: readonly Exchange[]): Accusation | undefined => {
+  const [{ asker, key }] = turns;
+  const errors = sent.filter(({ reply }) => reply?.error && !UNREADY.test(reply.text));
+  const [first, last] = [errors[0], errors.at(-1)];
+  if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
+  const error = last.reply?.text.split(' ')[0];
+  return {
+    name: 'liveness:never-granted',
+    contenders: [asker],
+    key,
+    text: `The lock was free for ${span(from, to)} without a fault, and ${asker} kept getting the error ${error}.`,
+    advice:
+      error === 'NOSCRIPT'
+        ? 'Load the script again when Redis answers NOSCRIPT. A restart or a failover empties its cache of scripts.'
+        : `Recover from the error ${error}, instead of sending the same request again.`,
+    proof: [exchangeLine(first), exchangeLine(last, 'and the lock is free')],
+    faultsSince: 0,
+  };
+};
+
+/** A fair lock on Redis keeps its queue in other keys, where the place of a waiter that is gone may last. */
+const mayBeQueued = ({ turns: [{ process }] }: Stall, { from, place }: Opening, sent: readonly Exchange[], evidence: Evidence): boolean =>
+  !place &&
+  (sent.some(({ listens, reply, changes }) => !listens && reply && !reply.error && changes.length === 0) ||
+    evidence.turns.some((turn) => turn.process !== process && turn.died && !turn.entered && turn.to < from));
+
+const lostWakeUp = (stall: Stall, opening: Opening, sent: readonly Exchange[], evidence: Evidence): Accusation | undefined => {
+  const { to, turns } = stall;
+  const { from, last, place } = opening;
+  const turn = turns.findLast((one) => one.from <= from + LAG) ?? turns[0];
+  const { asker, process, key } = turn;
+  const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < from + PROMPT / 2 || at > to - LAG);
+  if (
+    !isAsleep ||
+    mayBeQueued(
+      stall,
+      opening,
+      sent.filter(({ at }) => at < to - LAG),
+      evidence,
+    )
+  )
+    return undefined;
+  const wasCutOff = evidence.hasLostConnection(process, turn.from, to);
+  if (wasCutOff && !evidence.exchanges(process, from, to).some(({ reply }) => reply)) return undefined;
+  const before = evidence.lockExchanges(process, turn.from, to - LAG).slice(-2);
+  return {
+    name: 'liveness:lost-wake-up',
+    contenders: [asker],
+    key,
+    text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${asker} did not take it.`,
+    advice: wasCutOff
+      ? 'After a connection was lost, set the watch again and read the lock again.'
+      : 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.',
+    proof: [
+      ...askLine(turn),
+      ...before.map((exchange) => exchangeLine(exchange)),
+      ...(last?.ended ? [changeLine(last.ended, 'the lock is free')] : []),
+      ...enterLine(turn),
+    ],
+  };
+};
+
+export function* wakeUp(evidence: Evidence, stalls: readonly Stall[]): Generator<Accusation | undefined> {
+  if (stalls.length === 0 || !evidence.isMutex) return;
+  const handovers = handoversIn(evidence);
+  for (const stall of stalls) {
+    const opening = openingOf(stall, evidence);
+    if (!opening) continue;
+    const [{ process }] = stall.turns;
+    if (stall.to - opening.from - evidence.paused(process, opening.from, stall.to) < boundOf(stall, opening, handovers, evidence)) continue;
+    const sent = evidence.lockExchanges(process, opening.from, stall.to);
+    yield neverGranted(stall, opening, sent) ?? lostWakeUp(stall, opening, sent, evidence);
+  }
+}
