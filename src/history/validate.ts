@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { contractSchema } from '../model/contract.ts';
 import { CHANGES, TOPICS } from '../model/conversation.ts';
-import { type Body, type HistoryEvent, REMOVALS } from '../model/event.ts';
+import { type Body, type HistoryEvent, MILESTONES, REMOVALS } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
@@ -128,7 +128,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   milestone: fields({
     step: text,
-    what: oneOf('triggered', 'missed', 'refused', 'promoted', 'demoted', 'recovered'),
+    what: oneOf(...MILESTONES),
     node: optional(text),
     detail: text,
   }),

@@ -288,11 +288,28 @@ export interface FaultLine {
   readonly meantFor?: Millis;
 }
 
-/** The nemesis waited for something. `missed`: it did not come in time. `refused`: the lock refused all contenders, and the story goes on. */
+/**
+ * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the story goes on.
+ * A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`, `stuck` or `missed`.
+ */
+export const MILESTONES = [
+  'triggered',
+  'missed',
+  'refused',
+  'promoted',
+  'demoted',
+  'recovered',
+  'entered-phase',
+  'left-phase',
+  'settled',
+  'stuck',
+] as const;
+
+/** The nemesis waited for something. */
 export interface Milestone {
   readonly type: 'milestone';
   readonly step: string;
-  readonly what: 'triggered' | 'missed' | 'refused' | 'promoted' | 'demoted' | 'recovered';
+  readonly what: (typeof MILESTONES)[number];
   readonly node?: string;
   readonly detail: string;
 }

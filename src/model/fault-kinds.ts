@@ -28,6 +28,8 @@ export interface FaultEffects {
   readonly holdsReplies?: true;
   /** Nothing passes on contenders' links in at least one direction, and their connections stand. */
   readonly cutsLinks?: true;
+  /** The tap does it to a request, in a trial. It is not in the catalogue of faults. */
+  readonly atRequest?: true;
   /** It acts on a contender's process. */
   readonly hitsContender?: true;
   /** It acts inside the contender's own process, so it cannot reach a separate program. */
@@ -65,9 +67,20 @@ const EFFECTS = {
   'block-loop': { hitsContender: true, needsOwnProcess: true, stallsHolder: true },
   'step-contender-clock': { hitsContender: true, movesContenderClock: true, needsOwnProcess: true },
   cancel: { cancels: true },
+  'late-request': { atRequest: true, cutsLinks: true, stallsHolder: true },
+  'late-reply': { atRequest: true, cutsLinks: true, stallsHolder: true },
+  'close-before': { atRequest: true, stallsHolder: true },
+  'close-after': { atRequest: true, stallsHolder: true },
+  'server-error': { atRequest: true, stallsHolder: true },
 } as const satisfies Readonly<Record<string, FaultEffects>>;
 
 export type FaultKind = keyof typeof EFFECTS;
+
+/** A fault as data; the fault named by `kind` knows its own parameters. */
+export interface FaultSpec {
+  readonly kind: FaultKind;
+  readonly [parameter: string]: unknown;
+}
 
 export const isFaultKind = (kind: string): kind is FaultKind => Object.hasOwn(EFFECTS, kind);
 

@@ -1,9 +1,10 @@
 /** A scenario as data: a story told per topology, of a workload and of steps that each wait for their moment. */
 import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
-import { effectsOf, type FaultKind } from './fault-kinds.ts';
+import { effectsOf, type FaultSpec } from './fault-kinds.ts';
 import type { Millis } from './time.ts';
 import { type Ability, can, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
+import type { Trial } from './trial.ts';
 
 /** A duration drawn from the seed, both ends included. */
 export type Range = readonly [least: Millis, most: Millis];
@@ -110,11 +111,7 @@ export interface Detain {
   readonly atMost: Millis;
 }
 
-/** A fault as data; the fault named by `kind` knows its own parameters. */
-export interface FaultSpec {
-  readonly kind: FaultKind;
-  readonly [parameter: string]: unknown;
-}
+export type { FaultSpec };
 
 export type Action =
   /** `for`: it is healed by itself so long after it was proved, while later steps go on. */
@@ -126,7 +123,9 @@ export type Action =
   /** Lets waiting contenders make their attempts. With an empty list, the step only waits for its trigger. */
   | { readonly let: readonly string[] }
   /** Keeps contenders from making attempts until a `let` step releases them, or the faults are over. */
-  | { readonly keep: readonly string[] };
+  | { readonly keep: readonly string[] }
+  /** Directs all contenders through one trial. They wait at their gates afterwards, until a step or the recovery lets them go on. */
+  | { readonly trial: Trial };
 
 /** How long a step waits for its trigger and, again, for its proof, where it does not say. */
 export const DEFAULT_LIMIT: Millis = 10_000;
@@ -252,13 +251,17 @@ export const wherever = (
 /** Whether the story has no fault, but work that takes longer than the lease. It tests whether the lock is renewed. */
 export const isLongWork = (story: Story): boolean => faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
 
+export const hasTrials = ({ steps }: Story): boolean => steps.some((step) => 'trial' in step);
+
 export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =>
   Math.max(hold[1], ...Object.values(roles).map((role) => role.hold?.[1] ?? 0));
 
 /** All faults of a story: those that may be drawn at random, and those of its steps. */
 export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
   ...(random?.faults ?? []),
-  ...steps.flatMap((step) => ('inject' in step ? [step.inject] : [])),
+  ...steps.flatMap((step) =>
+    'inject' in step ? [step.inject] : 'trial' in step && typeof step.trial.fault === 'object' ? [step.trial.fault] : [],
+  ),
 ];
 
 /** Whether a Redis is killed, and what it keeps on its disk decides whether it still has the lock's keys: no other server sends them to it. */

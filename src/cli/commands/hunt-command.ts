@@ -7,10 +7,12 @@ import type { Scenario } from '../../model/scenario.ts';
 import { CAUSES } from '../../run/hunt/cause.ts';
 import { groundOf } from '../../run/hunt/ground.ts';
 import { hunt } from '../../run/hunt/hunter.ts';
+import type { Find } from '../../run/hunt/investigate.ts';
 import { combinationsOn, drawSchedule } from '../../run/hunt/schedule.ts';
 import { storyOf } from '../../run/hunt/schedule-story.ts';
 import { planStory } from '../../run/hunt/story-runner.ts';
-import { NOTHING_TRIED } from '../../run/hunt/tally.ts';
+import { Sweep } from '../../run/hunt/sweep/sweep.ts';
+import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
 import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
@@ -20,9 +22,17 @@ import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourcesOf } from '../custom-lock/l
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { handBack } from '../hunt/hand-back.ts';
 import { addBedOptions, addEnvOption, addTimeOption, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
-import { exitCodeOfHunt, overallInWords, progressInWords, summaryAsData, summaryInWords, type WrittenFind } from '../hunt/hunt-report.ts';
+import {
+  exitCodeOfHunt,
+  overallInWords,
+  progressInWords,
+  summaryAsData,
+  summaryInWords,
+  sweepProgressInWords,
+  type WrittenFind,
+} from '../hunt/hunt-report.ts';
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
-import { nameAndValue, names, offering, oneOf, wholeNumber } from '../options.ts';
+import { nameAndValue, names, offering, oneOf, shard, wholeNumber } from '../options.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { withDefaults } from '../run-flags.ts';
@@ -30,10 +40,14 @@ import { seedIn } from '../selection/cells.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import { ON } from './run-options.ts';
 
+/** The parts of a hunt, in their order. */
+const PARTS = ['single', 'further', 'drawn'] as const;
+
 interface HuntFlags extends TimedFlags {
   readonly resume?: true;
   readonly ignore?: readonly string[];
   readonly anyFailure?: true;
+  readonly only?: (typeof PARTS)[number];
 }
 
 const lockFor = async (command: readonly string[], { flags, progress, say, signal }: CommandContext): Promise<LockDefinition> => {
@@ -74,49 +88,72 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
   {
     using _ = bed.progress.showOverall(() => overallInWords(bed.timeLeft(), finds));
     using line = bed.progress.ofRun(`hunt ${seed}`);
-    line.doing(progressInWords(tally, known));
-    const hunting = hunt({
+    const options = {
       ...bed,
       ground,
       seed,
-      tally,
+      shard: flags.shard,
       lockOptions: flags.lockOption,
       ignored: flags.ignore ?? [],
       scope: flags.anyFailure ? 'any' : 'own',
       doing: line.doing,
-      onTally: (latest) => {
+      onTally: (latest: Tally) => {
         tally = latest;
         writeHunt({ lock: lock.name, topology, seed, tally });
-        line.doing(progressInWords(tally, known));
       },
-    });
-    for await (const find of hunting) finds.push(await handBack(find, bed));
+    } as const;
+    const onFind = async (find: Find): Promise<void> => void finds.push(await handBack(find, bed));
+    const parts: readonly string[] = flags.only ? [flags.only] : PARTS;
+    const stages = (['single', 'further'] as const).filter((stage) => parts.includes(stage));
+    if (stages.length > 0)
+      await new Sweep({ ...options, tally, stages, onFind, onProgress: (progress) => line.doing(sweepProgressInWords(progress)) }).run();
+    if (parts.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
+      const onTally = (latest: Tally): void => {
+        options.onTally(latest);
+        line.doing(progressInWords(latest, known));
+      };
+      line.doing(progressInWords(tally, known));
+      for await (const find of hunt({ ...options, tally, onTally, ignored: [...options.ignored, ...(tally.sweep?.found ?? [])] }))
+        await onFind(find);
+    }
   }
   const summary = { seed, tally, known, finds };
-  process.stdout.write(flags.json ? `${JSON.stringify(summaryAsData(summary), null, 2)}\n` : summaryInWords(summary, terminalOptions()));
-  return exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
+  const exitCode = exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
+  const data = { ...summaryAsData(summary), ...(flags.shard && { huntPart: { ...flags.shard, lock: lock.name, topology, exitCode } }) };
+  process.stdout.write(flags.json ? `${JSON.stringify(data, null, 2)}\n` : summaryInWords(summary, terminalOptions()));
+  return exitCode;
 };
 
 /** `command`: a lock's program, as it stood behind `--`. `run`: the command whose options a configuration has. */
 export const addHuntCommand = (program: Command, run: Command, scenarios: readonly Scenario[], command: readonly string[]): void => {
-  const [lockNames, causeNames] = [LOCKS.map(({ name }) => name), CAUSES.map(({ name }) => name)];
+  const [lockNames, causeNames] = [LOCKS.map(({ name }) => name), [...new Set(CAUSES.map(({ name }) => name))]];
   const huntCommand = program
     .command('hunt')
     .usage('[options] [-- program...]')
-    .description('Draw faults until the lock makes a mistake, and write the smallest scenario in which it does')
+    .description('Try every fault at every request of a lock, and write a small scenario for each bug')
     .optionsGroup('Most used:')
     .option('-l, --lock <name>', 'the lock: a module of your own (./lock.mjs), or a built-in one', offering(lockNames, names))
     .option('--on <servers>', ON, oneOf('--on', CUSTOM_LOCK_SERVERS));
   addTimeOption(addEnvOption(huntCommand))
     .option('--resume', 'continue the last hunt in this folder')
     .optionsGroup('What to look for:')
-    .option('--ignore <causes>', `known causes to leave out, with commas: ${causeNames.join(', ')}`, offering(causeNames, names))
+    .option(
+      '--ignore <causes>',
+      `known causes to leave out, with commas: ${causeNames.join(', ')}, or one bug, such as release:foreign-delete`,
+      offering(causeNames, names),
+    )
+    .option(
+      '--only <part>',
+      'single: one fault at each request; further: pairs, long waits and faults of servers; drawn: schedules',
+      oneOf('--only', PARTS),
+    )
+    .option('--shard <i/n>', 'make part i of n, on one machine of several; `merge` joins their --json', shard)
     .option('--any-failure', 'also count what no lock of this kind survives, such as a holder that is stopped past its lease')
     .option('--seed <text>', 'repeat the schedules of a hunt; default: a new seed')
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'));
   addBedOptions(huntCommand).action((typed: Partial<HuntFlags>) => {
-    for (const name of typed.ignore ?? []) oneOf('--ignore', causeNames)(name);
+    for (const name of typed.ignore ?? []) if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
     const configured = withConfiguration({ flags: typed, command }, readConfiguration(run.options, scenarios));
     const flags: HuntFlags = withDefaults(configured.flags);
     return onHuntBed(

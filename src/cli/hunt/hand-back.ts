@@ -2,9 +2,11 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { LockDefinition } from '../../model/lock.ts';
+import { millis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { shellWords } from '../../report/text/shell-words.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
+import { idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import { writeScenario } from '../../run/hunt/write-scenario.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
@@ -12,7 +14,7 @@ import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';
 import { blanksInWords, findInWords, rateInWords, type WrittenFind } from './hunt-report.ts';
 
-export const handBack = async (find: Find, { runner, flags, progress }: HuntBed): Promise<WrittenFind> => {
+export const handBack = async (find: Find, { runner, flags, progress, clock }: HuntBed): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
   const { lock, topology } = runner.subject;
   runner.keep(result);
@@ -28,11 +30,12 @@ export const handBack = async (find: Find, { runner, flags, progress }: HuntBed)
       ...[command, ...blanksInWords(blanks)].map((line) => escapeText(line)),
     ]),
   );
-  const written = { ...find, file, command, blanks, folder: relative('.', result.folder) };
-  progress.say(`${cause.name}: wrote ${file}`);
+  const written = { ...find, file, command, blanks, folder: relative('.', result.folder), after: Math.round(millis(clock.now())) };
+  progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;
-  const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {});
-  progress.aside(() => process.stdout.write(`${report}\n\n${findInWords(written, terminalOptions())}`));
+  // The proof of a breach says more than the report of its run.
+  const report = cause.breach ? '' : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
+  progress.aside(() => process.stdout.write(`${report}${findInWords(written, terminalOptions())}`));
   return written;
 };
 

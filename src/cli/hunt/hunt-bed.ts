@@ -39,9 +39,11 @@ export const addBedOptions = (command: Command): Command => {
 
 export type TimedFlags = RunFlags & { readonly for?: Millis };
 
-export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress'> {
+export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock'> {
   readonly runner: StoryRunner;
   readonly jobs: number;
+  /** For trials, which mostly wait. */
+  readonly mostJobs: number;
   /** Aborts when time is over, or the user interrupts. */
   readonly signal: AbortSignal;
   /** Until `--for` is over. */
@@ -65,8 +67,8 @@ export const onHuntBed = async (
   const timeLeft = (): Millis => Math.max(0, time - millis(clock.now()));
   using deadline = withDeadline(timeLeft(), signal);
   // A hunt has short leases, so it starts no further runs while the machine has room.
-  const jobs = jobsIn(deployment.mode).least;
-  const exitCode = await work({ flags, progress, runner, jobs, signal: deadline.signal, timeLeft }, cell);
+  const { least: jobs, most: mostJobs } = jobsIn(deployment.mode);
+  const exitCode = await work({ flags, progress, clock, runner, jobs, mostJobs, signal: deadline.signal, timeLeft }, cell);
   const { reason } = signal;
   process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;
 };

@@ -4,12 +4,15 @@ import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../model/errors.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import type { Millis } from '../../model/time.ts';
+import { drawProof } from '../../report/terminal/proof.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
 import { wrap } from '../../report/text/wrap.ts';
+import { findingOf, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import type { NearestCall } from '../../run/hunt/nearest-call.ts';
-import type { Tally } from '../../run/hunt/tally.ts';
+import type { SweepProgress } from '../../run/hunt/sweep/sweep.ts';
+import type { SweepTally, Tally } from '../../run/hunt/tally.ts';
 
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
@@ -23,8 +26,11 @@ export const progressInWords = ({ runs, tried, nearest }: Tally, known: number):
   return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, nearest call: ${call}`}`;
 };
 
+export const sweepProgressInWords = ({ stage, begun, trials, timeLeft }: SweepProgress): string =>
+  `${stage === 'single' ? 'single faults' : 'further trials'}: ${begun} of ${trials}, about ${roughly(timeLeft)} to go`;
+
 export const overallInWords = (timeLeft: Millis, finds: readonly Find[]): string =>
-  `at most ${roughly(timeLeft)} left, ${finds.length === 0 ? 'nothing found so far' : `found so far: ${finds.map(({ cause }) => cause.name).join(', ')}`}`;
+  `at most ${roughly(timeLeft)} left, ${finds.length === 0 ? 'nothing found so far' : `found so far: ${finds.map(({ cause }) => idOf(cause)).join(', ')}`}`;
 
 export const rateInWords = ({ count, runs, survivor }: Find): string =>
   `It happened in ${count} of ${plural(runs, 'run')}${survivor === undefined ? '' : `, and not with the built-in lock ${survivor}`}.`;
@@ -38,19 +44,23 @@ export interface WrittenFind extends Find {
   readonly blanks: readonly string[];
   /** The folder of its run, from the working folder. */
   readonly folder: string;
+  /** From the start of the command. */
+  readonly after: Millis;
 }
 
 export const blanksInWords = (blanks: readonly string[]): string[] =>
   blanks.length === 0 ? [] : [`Replace … with what you gave to --env for ${list(blanks)}. Values may be secret, and are not stored.`];
 
 export const findInWords = (find: WrittenFind, options: TerminalOptions): string => {
-  const { cause, story, file, command, folder, blanks, isCutShort, isShrunk } = find;
+  const { cause, story, result, file, command, folder, blanks, isCutShort, isShrunk } = find;
   const style = styleOf(options);
   const size = `${plural(story.steps.length, 'step')}, ${plural(story.workload.contenders, 'contender')}`;
+  const breach = cause.breach && findingOf(cause, result)?.breach;
   return [
-    ` ${style.red(style.fail)} ${cause.name}: ${cause.sentence}`,
+    ` ${style.red(style.fail)} ${idOf(cause)}: ${cause.sentence}`,
+    ...(breach ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')] : []),
     `   ${rateInWords(find)}${isShrunk ? '' : isCutShort ? ' There was no time to finish shrinking it.' : ' That is too seldom to shrink it.'}`,
-    ...(cause.name === 'standstill'
+    ...(idOf(cause) === 'standstill'
       ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`]
       : []),
     `   Scenario  ${style.text(file)}   ${size}`,
@@ -68,12 +78,30 @@ export interface HuntSummary {
   readonly finds: readonly WrittenFind[];
 }
 
+/** `All 132 single faults at all 11 requests were tried.` */
+export const sweepInWords = ({ requests, single, further }: Pick<SweepTally, 'requests' | 'single' | 'further'>): string => {
+  const share = ({ tried, trials }: SweepTally['single']): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
+  const where = `${single.tried === single.trials && requests > 1 ? 'all ' : ''}${plural(requests, 'request')}`;
+  const more = further.trials > 0 ? `, and ${share(further)} pairs of faults, long waits and faults of servers` : '';
+  return `The sweep tried ${share(single)} single faults at ${where}${more}.`;
+};
+
+/** Trials and drawn runs that proved something. */
+const provedIn = ({ judged, sweep }: Tally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
+
 export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, options: TerminalOptions): string => {
-  const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt } = tally;
+  const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
   const style = styleOf(options);
-  const outcome = finds.length > 0 ? plural(finds.length, 'find') : judged > 0 && undecided.length === 0 ? 'Nothing found' : 'No answer';
+  const hasAnswer = provedIn(tally) > 0 && undecided.length === 0;
+  const outcome = finds.length > 0 ? plural(finds.length, 'find') : hasAnswer ? 'Nothing found' : 'No answer';
+  const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
+  const isSweepOpen = sweep ? sweep.single.tried < sweep.single.trials || sweep.further.tried < sweep.further.trials : runs === 0;
   const sentences = [
-    `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They tried ${tried.length} of ${known} combinations of moment, fault and duration.`,
+    sweep
+      ? `${outcome} with seed ${seed}. ${sweepInWords(sweep)}`
+      : `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They ${combinations}.`,
+    sweep && runs > 0 && `${plural(runs, 'drawn run')} ${combinations}.`,
+    isSweepOpen && judged === runs && doubt !== undefined && `The last trial without an answer: ${doubt}`,
     finds.length === 0 && nearestInWords(nearest) && `Nearest call in a safe run: ${nearestInWords(nearest)}.`,
     shared > 0 &&
       `In ${plural(shared, 'run')} the lock failed as the built-in lock of its kind does, such as with a holder that is stopped past its lease. --any-failure shows such a run.`,
@@ -81,10 +109,10 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
     undecided.length > 0 &&
       `There was no time to repeat ${plural(undecided.length, 'failure')} that the lock or a busy machine may have caused. --resume begins there.`,
     judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
-    runs === 0 && 'It ended before its first run did.',
+    runs === 0 && !sweep && doubt === undefined && 'It ended before its first run did.',
     finds.length === 0 &&
-      judged > 0 &&
-      'A hunt cannot prove that a lock is safe, and leaves Redis failovers and lost disks to `run`. To go on, add --resume.',
+      hasAnswer &&
+      'A hunt cannot prove that a lock is safe, and leaves missing precautions and lost disks to `run`. To go on, add --resume.',
   ];
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
 };
@@ -94,12 +122,15 @@ export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXI
 /** `before`: the tally with which the hunt was resumed. */
 export const exitCodeOfHunt = ({ tally, finds }: HuntSummary, before: Tally): number => {
   if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
-  return tally.judged > before.judged && tally.undecided.length === 0 ? EXIT.asExpected : EXIT.inconclusive;
+  return provedIn(tally) > provedIn(before) && tally.undecided.length === 0 ? EXIT.asExpected : EXIT.inconclusive;
 };
 
 /** For `--json`. */
-export const findAsData = ({ cause, file, command, folder, story, count, runs, isShrunk }: WrittenFind): object => ({
+export const findAsData = ({ cause, file, command, folder, story, count, runs, isShrunk, result, after }: WrittenFind): object => ({
   cause: cause.name,
+  ...(cause.breach && { breach: findingOf(cause, result)?.breach }),
+  sentence: cause.sentence,
+  after,
   file,
   command,
   folder,
@@ -112,7 +143,7 @@ export const findAsData = ({ cause, file, command, folder, story, count, runs, i
 
 export const summaryAsData = ({
   seed,
-  tally: { runs, judged, shared, unconfirmed, undecided, tried, nearest },
+  tally: { runs, judged, shared, unconfirmed, undecided, tried, nearest, sweep },
   known,
   finds,
 }: HuntSummary): object => ({
@@ -125,5 +156,6 @@ export const summaryAsData = ({
   tried: tried.length,
   known,
   nearest,
+  ...(sweep && { sweep: { requests: sweep.requests, ...sweep.single, further: sweep.further } }),
   finds: finds.map(findAsData),
 });

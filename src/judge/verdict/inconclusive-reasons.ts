@@ -24,7 +24,7 @@ export class InconclusiveReasons {
     },
     milestone: (event, line) => {
       // The check of liveness judges a missed recovery.
-      if (event.what !== 'missed' || missedRecovery(event)) return;
+      if ((event.what !== 'missed' && event.what !== 'stuck') || missedRecovery(event)) return;
       this.#missed.push({ text: `Step "${event.step}": ${event.detail}.`, line, afterFault: this.#run.faults.all.length > 0 });
     },
     clock: ({ by }) =>

@@ -3,6 +3,7 @@ import type { OperationKind } from '../../model/event.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Detain, FaultSpec, RandomFaults, Step, Trigger, TriggerEvent } from '../../model/scenario.ts';
 import { rangeInWords, timeInWords, ttlOrTime } from './time-in-words.ts';
+import { trialInWords } from './trial-in-words.ts';
 
 type OfOperation = Extract<TriggerEvent, 'invoke' | 'ok' | 'fail' | 'info' | 'done'>;
 
@@ -91,6 +92,7 @@ export const momentInWords = (when: Trigger): string => {
 const activityOf = (step: Step): string => {
   if ('inject' in step) return 'injecting a fault';
   if ('heal' in step) return 'healing';
+  if ('trial' in step) return trialInWords(step.trial, faultInWords);
   if ('await' in step) return `waiting for ${step.await}`;
   return 'let' in step && step.let.length > 0 ? `letting ${list(step.let)} ask for the lock` : 'contenders competing';
 };
@@ -126,6 +128,7 @@ export const faultInWords = ({ kind, nodes, contender, ...parameters }: FaultSpe
 };
 
 export const actionInWords = (step: Step): string => {
+  if ('trial' in step) return trialInWords(step.trial, faultInWords);
   if ('heal' in step) return `heal ${list(step.heal)}`;
   if ('await' in step) return `wait for the ${step.await}`;
   if ('let' in step) return step.let.length === 0 ? 'go on' : `let ${list(step.let)} in`;

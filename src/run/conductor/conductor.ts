@@ -7,7 +7,7 @@ import { BypassError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { patternOf } from '../../model/job-lock.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { contenderNames, isLongWork, longestHold } from '../../model/scenario.ts';
+import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
 import { KEY_STORING_ROLES } from '../../model/topology.ts';
 import type { Phase } from '../../model/verdict.ts';
@@ -98,8 +98,8 @@ export class Conductor implements Disposable {
     const { writer, watch, tally } = this.#history;
     const wrote = (): void => watch.look();
     // Whether a custom lock's program may end now, to be started again as by a supervisor. It may while it waits for the lock, once a fault has
-    // begun, and in long work, where its lease may be over at the release (redis-py raises then).
-    const mayEnd = (wasAcquiring: boolean): boolean => wasAcquiring || tally.faulted || isLongWork(story);
+    // begun, and in long work or trials, where its lease may be over at the release (redis-py raises then).
+    const mayEnd = (wasAcquiring: boolean): boolean => wasAcquiring || tally.faulted || isLongWork(story) || hasTrials(story);
     const names = contenderNames(story.workload.contenders);
     const began = clock.now();
     progress.doing('servers starting');

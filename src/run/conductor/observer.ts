@@ -55,7 +55,7 @@ export class Observer implements Disposable {
     if (event.type === 'enter') this.look(`enter ${event.writer} ${event.op}`);
     if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) this.look(`${event.step} ${event.phase}`);
     // A key that blocks everybody can be seen only while contenders run.
-    if (event.type === 'milestone' && (event.what === 'promoted' || event.what === 'missed')) this.look(event.what);
+    if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) this.look(event.what);
   }
 
   /** Resolves when every pending observation stands in the history. */

@@ -7,13 +7,18 @@ import type { Millis } from '../../model/time.ts';
 /** For starting, healing and stopping. Each has a shorter limit of its own. */
 const START_AND_STOP_LIMIT: Millis = 120_000;
 
+/** Each wait of a trial has a limit of its own, and the first that is missed ends the story. */
+const TRIAL_LIMIT: Millis = 90_000;
+const TRIAL_LEASES = 20;
+
 /** The trigger and the proof may each take the limit, in addition to a fixed delay. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
   const { when, limit = DEFAULT_LIMIT } = step;
   const plus = when.on === 'previous' ? inMillis(when.plus ?? 0, ttl) : 0;
   const triggerDelay = when.on === 'time' ? when.at : when.on === 'chance' ? when.between[1] : plus;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
-  return (step.atLatest ?? limit) + limit + triggerDelay + faultTime;
+  const trialTime = 'trial' in step ? TRIAL_LIMIT + TRIAL_LEASES * ttl + (typeof step.trial.lasts === 'number' ? step.trial.lasts : 0) : 0;
+  return (step.atLatest ?? limit) + limit + triggerDelay + faultTime + trialTime;
 };
 
 export const deadlineOf = ({ steps, recovery, workload: { ttl } }: Story): Millis =>

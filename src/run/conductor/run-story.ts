@@ -46,7 +46,15 @@ export const runStory = async ({ history, seed, onBypass, ...context }: StoryCon
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
   const injectedFaults = new InjectedFaults(log);
   const onWait = (step: Step): void => progress(progressOfStep(step), step.name);
-  const nemesis = new Nemesis({ ...context, onWait, watch, log, injectedFaults, random: randomFrom(seed, 'nemesis') });
+  const nemesis = new Nemesis({
+    ...context,
+    begin: history.begin,
+    onWait,
+    watch,
+    log,
+    injectedFaults,
+    random: randomFrom(seed, 'nemesis'),
+  });
   const contention = new LiveContention(history.begin.lockPer);
   watch.onEvent((event) => contention.observe(event));
   const recover = async (): Promise<void> => {

@@ -115,6 +115,8 @@ export interface CheckedFault {
   aim(context: FaultContext): Promise<AimedFault>;
 }
 
+export type AimableFault = Pick<CheckedFault, 'kind' | 'aim'>;
+
 /** An entry of the catalogue. */
 export interface Fault {
   readonly kind: FaultKind;

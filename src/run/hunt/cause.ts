@@ -1,11 +1,14 @@
 /** Names the cause of a failed run. */
 
 import { violationInWords } from '../../judge/verdict/expectation-in-words.ts';
-import type { RunResult } from '../../model/verdict.ts';
+import { BREACH_NAMES, BREACHES, type BreachName, type Duty } from '../../model/duty.ts';
+import type { Finding, RunResult } from '../../model/verdict.ts';
 
 export interface Cause {
   readonly name: string;
   readonly sentence: string;
+  /** Set for a broken duty. Its `name` is then that of the duty's group of causes. */
+  readonly breach?: BreachName;
   /** Violations that show it. */
   readonly shownBy: RegExp;
   /** The lock stays safe, and keeps contenders waiting. */
@@ -14,8 +17,23 @@ export interface Cause {
   readonly dependsOnTime?: true;
 }
 
+const GROUPS: Readonly<Record<Duty, Pick<Cause, 'name' | 'isStandstill' | 'dependsOnTime'>>> = {
+  'enter only on a grant': { name: 'false-grant' },
+  'touch only your own': { name: 'stolen-key' },
+  'heed a refusal': { name: 'false-extension' },
+  'keep it': { name: 'dropped-lock', dependsOnTime: true },
+  'let go': { name: 'leftover-key', isStandstill: true, dependsOnTime: true },
+  'wake up': { name: 'standstill', isStandstill: true, dependsOnTime: true },
+};
+
+const causeOfBreach = (breach: BreachName): Cause => {
+  const { duty, title } = BREACHES[breach];
+  return { ...GROUPS[duty], breach, sentence: `${title}.`, shownBy: new RegExp(`^${breach}$`) };
+};
+
 /** A cause stands before its possible effects: a stolen key leads to two holders, and those to a lost update. */
 export const CAUSES: readonly Cause[] = [
+  ...BREACH_NAMES.map(causeOfBreach),
   { name: 'stolen-key', sentence: "A contender releases or extends another holder's lock.", shownBy: /^release$|:chained$/ },
   { name: 'expired-grant', sentence: 'The lock is granted when its lease is already over.', shownBy: /^grant$|:expired-grant$/ },
   { name: 'false-extension', sentence: 'An extension succeeds although the lock was lost.', shownBy: /^continuity$/ },
@@ -58,5 +76,18 @@ const failuresIn = ({ verdict, mistakes = [], checks }: RunResult, scope: Scope)
 export const causeOf = (result: RunResult, scope: Scope): Cause | undefined => {
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
-  return CAUSES.find(({ shownBy }) => failures.some((failure) => shownBy.test(failure)));
+  return (
+    CAUSES.find(({ breach }) => breach === failures[0] && breach) ??
+    CAUSES.find(({ shownBy }) => failures.some((failure) => shownBy.test(failure)))
+  );
 };
+
+/** The name that tells one bug from another. */
+export const idOf = ({ breach, name }: Cause): string => breach ?? name;
+
+/** `names`: of single causes, or of their groups. */
+export const isAmong = (cause: Cause, names: ReadonlySet<string>): boolean => names.has(cause.name) || names.has(idOf(cause));
+
+/** The first finding of a run that shows the cause. */
+export const findingOf = ({ shownBy }: Cause, { checks }: RunResult): Finding | undefined =>
+  checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shownBy.test(violationInWords(finding)));

@@ -23,6 +23,8 @@ export interface HuntGround {
   readonly extends: boolean;
   /** The lock runs in the contender's process, which can get another clock, or connect late. */
   readonly isInProcess: boolean;
+  /** Waiters stand in a queue on the servers. */
+  readonly queues: boolean;
   /** How long a piece of work takes, if the program decides itself when to take the lock. */
   readonly ownWork: Millis | undefined;
 }
@@ -53,6 +55,7 @@ export const groundOf = (lock: LockDefinition, requested: Millis | undefined): H
     canRestartAll: canPauseAll && can(topology, 'redis'),
     extends: traits?.extends ?? lock.lease,
     isInProcess: source?.kind !== 'program',
+    queues: traits ? traits.queues === true : can(topology, 'queues'),
     ownWork: traits?.jobDuration,
   };
 };

@@ -2,9 +2,8 @@
 import { draw, drawOne, shuffled } from '../../model/random.ts';
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import { can } from '../../model/topology.ts';
+import { VICTIM } from '../../model/trial.ts';
 import type { HuntGround } from './ground.ts';
-
-export const VICTIM = 'c1';
 
 /**
  * What a fault acts on. Two faults on one target would be in each other's way. They are injected in this order: a link can only be probed while its server runs,

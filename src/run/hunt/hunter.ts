@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import type { Story } from '../../model/scenario.ts';
-import { type Cause, causeOf } from './cause.ts';
+import type { Shard } from '../../model/shard.ts';
+import { type Cause, causeOf, idOf, isAmong } from './cause.ts';
 import type { HuntGround } from './ground.ts';
 import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
@@ -22,8 +23,12 @@ export interface HuntOptions extends InvestigationOptions {
   readonly ignored: readonly string[];
   /** What an earlier hunt has done. */
   readonly tally: Tally;
+  /** The part of the hunt that this machine makes. Default: all of it. */
+  readonly shard?: Pick<Shard, 'index' | 'total'> | undefined;
   readonly onTally: (tally: Tally) => void;
 }
+
+export const WHOLE = { index: 1, total: 1 } as const;
 
 /** A hunt gives up after this many runs without a single verdict. */
 const HOPELESS = 20;
@@ -94,7 +99,7 @@ class Search {
   }
 
   ignore(cause: Cause): void {
-    this.#ignored.add(cause.name);
+    this.#ignored.add(idOf(cause));
     this.#failures = this.#failures.filter((failure) => failure.cause !== cause);
   }
 
@@ -116,8 +121,8 @@ class Search {
   }
 
   async #run(index: number, signal: AbortSignal): Promise<void> {
-    const { ground, seed, lockOptions, runner, scope } = this.#options;
-    const schedule = drawSchedule(ground, seed, index);
+    const { ground, seed, lockOptions, runner, scope, shard: { index: part, total } = WHOLE } = this.#options;
+    const schedule = drawSchedule(ground, seed, index * total + part - 1);
     const story = withLockOptions(storyOf(schedule, ground), lockOptions);
     const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
     if (!result) return;
@@ -126,7 +131,7 @@ class Search {
     const isOther = (one: number): boolean => one !== index;
     this.#update({ ...tally, unfinished: tally.unfinished.filter(isOther), undecided: tally.undecided.filter(isOther) });
     const cause = causeOf(result, scope);
-    if (cause && !this.#ignored.has(cause.name)) this.#failures.push({ story, result, cause, index });
+    if (cause && !isAmong(cause, this.#ignored)) this.#failures.push({ story, result, cause, index });
     else runner.discard(result);
   }
 

@@ -1,5 +1,6 @@
 /** Makes a find of a failed run: repeats it, compares it with our own lock, shrinks its story, and counts how often the smallest one fails. */
 import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
+import { classOf } from '../../model/duty.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -42,6 +43,9 @@ export interface Find extends Failure {
   /** Our own lock, if it was run on this story and did not fail in this way. */
   readonly survivor?: string;
 }
+
+export const nameOfFind = ({ breach, name }: Cause, seed: string): string =>
+  `${breach ? classOf(breach) : name}-${seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
 
 const REPEATS = 3;
 const COUNTED = 10;
@@ -102,7 +106,7 @@ class Trials {
   constructor(failure: Failure, options: InvestigationOptions) {
     this.#failure = failure;
     this.#options = options;
-    this.#name = `${failure.cause.name}-${failure.result.seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
+    this.#name = nameOfFind(failure.cause, failure.result.seed);
     this.#scores.set(failure.story, { result: failure.result, count: 1, runs: 1 });
   }
 

@@ -7,8 +7,9 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { contenderNames, type Range, type Role, type Servers, type Step, type Story, type Workload } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { can } from '../../model/topology.ts';
+import { VICTIM } from '../../model/trial.ts';
 import type { HuntGround } from './ground.ts';
-import { CRASH, STOP, VICTIM } from './hazards.ts';
+import { CRASH, STOP } from './hazards.ts';
 import type { DrawnFault, Schedule } from './schedule.ts';
 
 const NEXT_HOLDER = 'c2';

@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { SILENT } from '../../model/run-progress.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -27,6 +28,10 @@ export interface StoryRun {
   /** Default: the lock under test. */
   readonly lock?: LockDefinition;
   readonly signal: AbortSignal;
+  /** Called with the name of each step, when its turn has come. */
+  readonly onStep?: (step: string) => void;
+  /** The result is wanted even if the signal cuts the run short. */
+  readonly mayBePartial?: true;
 }
 
 export class StoryRunner implements Disposable {
@@ -51,17 +56,18 @@ export class StoryRunner implements Disposable {
   }
 
   /** @returns undefined if the signal has cut the run short */
-  async run({ story, seed, name, lock = this.subject.lock, signal }: StoryRun): Promise<RunResult | undefined> {
+  async run({ story, seed, name, lock = this.subject.lock, signal, onStep, mayBePartial }: StoryRun): Promise<RunResult | undefined> {
     using turn = await this.#options.pool?.testbedStarts.take();
     if (signal.aborted) return undefined;
     const result = await execute(planStory(story, { ...this.subject, lock }, seed, name), {
       ...this.#options,
       ...(turn && { turn }),
+      progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },
       seed,
       signal,
     });
     this.#folders.add(result.folder);
-    if (!signal.aborted || result.failure === undefined) return result;
+    if (!signal.aborted || mayBePartial || result.failure === undefined) return result;
     this.discard(result);
     return undefined;
   }

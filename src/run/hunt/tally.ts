@@ -8,7 +8,26 @@ import { combinationsIn, type Schedule } from './schedule.ts';
 const count = z.number().int().nonnegative().default(0);
 const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
 
+const stageSchema = z.object({ trials: count, tried: count, took: count });
+
+const sweepSchema = z.object({
+  /** The requests of the lock, in all its phases. */
+  requests: count,
+  /** One fault at one request. */
+  single: stageSchema,
+  /** Pairs of faults, long waits, and faults of the servers. */
+  further: stageSchema,
+  /** The names of the trials that were judged, or that do not fit their request. */
+  done: z.array(z.string()).default([]),
+  /** The bugs that were reported. */
+  found: z.array(z.string()).default([]),
+});
+
+export type SweepTally = Readonly<z.output<typeof sweepSchema>>;
+
 export const tallySchema = z.object({
+  /** Absent until the lock's requests are known. */
+  sweep: sweepSchema.optional(),
   /** The number of the next schedule. */
   next: count,
   /** Schedules before `next` whose runs were cut short. They come first. */

@@ -7,23 +7,25 @@
 
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin, HistoryEvent } from '../../model/event.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import { duration, list } from '../../model/phrases.ts';
-import { askerNames, DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
+import { askerNames, DEFAULT_LIMIT, hasTrials, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { ActiveEffects } from '../faults/active-effects.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
-import type { AimedFault, CheckedFault, FaultContext, Proof } from '../faults/fault.ts';
+import type { AimableFault, AimedFault, FaultContext, Proof } from '../faults/fault.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
 import { LateFaults } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { Promotions } from './promotions.ts';
+import { Trials } from './trial/trials.ts';
 import { waitFor } from './triggers.ts';
 import { unlessLate } from './unless-late.ts';
 import type { Watch } from './watch.ts';
@@ -33,6 +35,7 @@ type HealStep = Extract<Step, { readonly heal: unknown }>;
 
 export interface NemesisOptions {
   readonly story: Story;
+  readonly begin: Begin;
   /** The lock's key. */
   readonly key: string;
   readonly cluster: Cluster;
@@ -58,11 +61,14 @@ const REFUSALS = 3;
 /** How long an interrupted run waits for an injection that is under way. */
 const SETTLE_LIMIT: Millis = 2_000;
 
+const PROMOTION_LIMIT: Millis = 30_000;
+
 export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #acquireGates: AcquireGates;
   readonly #promotions: Promotions;
   readonly #detention: Detention;
+  readonly #trials: Trials | undefined;
   /** The healings of faults with a duration (`for`). */
   readonly #selfHealing: Promise<boolean>[] = [];
   /** The contender whose event last triggered a step: `the holder` in a scenario. */
@@ -87,6 +93,14 @@ export class Nemesis {
     this.#promotions = new Promotions(options);
     const reportUntested = (step: string, why: string): void => options.log.milestone(step, 'missed', why);
     this.#detention = new Detention({ ...options, reportUntested }, options.story.workload);
+    this.#trials = hasTrials(options.story)
+      ? new Trials({
+          ...options,
+          workload: options.story.workload,
+          inject: (step, fault) => this.#injectInTrial(step, fault),
+          heal: (step) => options.injectedFaults.heal([step]),
+        })
+      : undefined;
   }
 
   /** Must be called before the workload starts, so that the first step misses no event. */
@@ -130,6 +144,7 @@ export class Nemesis {
     this.#acquireGates.see(event);
     this.#detention.see(event);
     this.#lateFaults.see(event);
+    this.#trials?.see(event);
     if (event.type === 'enter') this.#enters += 1;
     const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
     if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) this.#earlyExits.push(event);
@@ -246,10 +261,19 @@ export class Nemesis {
     }
     checkHolderIsInside();
     if ('heal' in step) return this.#heal(step);
+    if ('trial' in step) return this.#trials?.run(step.name, step.trial) ?? false;
     if ('await' in step) return this.#promotions.waitFor(step.name, step.await, limit);
     if ('let' in step) await this.#acquireGates.let(step.let);
     if ('keep' in step) await this.#acquireGates.keep(step.keep);
     return true;
+  }
+
+  /** A primary that the fault deposes is replaced before the trial goes on. */
+  async #injectInTrial(name: string, fault: AimableFault): Promise<boolean> {
+    if ((await this.#inject({ name }, fault, DEFAULT_LIMIT, () => {})) === undefined) return false;
+    const { deposesPrimary, handsOver } = effectsOf(fault.kind);
+    const isReplaced = (deposesPrimary || handsOver) && this.#options.cluster.succession !== undefined;
+    return !isReplaced || this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT);
   }
 
   async #heal({ name, heal, losesKey }: HealStep): Promise<boolean> {
@@ -266,8 +290,8 @@ export class Nemesis {
 
   /** @returns when the fault was injected; undefined if it was not, or could not be proved */
   async #inject(
-    { name: step, for: meantFor }: InjectStep,
-    checked: CheckedFault,
+    { name: step, for: meantFor }: Pick<InjectStep, 'name' | 'for'>,
+    checked: AimableFault,
     limit: Millis,
     checkHolderIsInside: () => void,
   ): Promise<Nanos | undefined> {
@@ -298,7 +322,7 @@ export class Nemesis {
   }
 
   /** Undefined if the fault has no target now, or another fault is in its way. The history then has the step as missed. */
-  async #aim(step: string, checked: CheckedFault): Promise<AimedFault | undefined> {
+  async #aim(step: string, checked: AimableFault): Promise<AimedFault | undefined> {
     const { log, signal } = this.#options;
     try {
       return await checked.aim(this.#faultContext);

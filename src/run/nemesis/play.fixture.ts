@@ -148,6 +148,7 @@ export class Play implements AsyncDisposable {
     const nemesis = new Nemesis({
       ...this.context,
       story,
+      begin: {} as never,
       log,
       injectedFaults,
       progress: () => {},

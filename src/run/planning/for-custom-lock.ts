@@ -3,7 +3,7 @@ import { type CustomLock, hasHiddenLease, hasLease, isSelfDriven, PREFLIGHT_TTL 
 import { UsageError } from '../../model/errors.ts';
 import { holds } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
-import { DEFAULT_LIMIT, isLongWork, type Role, type Step, type Story } from '../../model/scenario.ts';
+import { DEFAULT_LIMIT, hasTrials, isLongWork, type Role, type Step, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
@@ -194,10 +194,10 @@ const withTimeToGetReady: Adapter = (story, { on }) => {
   return { ...story, recovery: { ...recovery, within: recovery.within + READINESS_LIMIT } };
 };
 
-/** A custom lock is expected to hold, except where no lock could work. With fencing tokens, two holders are allowed. */
+/** A custom lock is expected to hold, except where no lock could work. With fencing tokens, two holders are allowed. Trials say what they allow. */
 const expectedToHold: Adapter = ({ expectOf: _, options: __, ...story }) => {
   const { workload, expect } = story;
-  if (expect.kind === 'unavailable') return story;
+  if (expect.kind === 'unavailable' || hasTrials(story)) return story;
   if (!workload.fenced || expect.kind !== 'violations') return { ...story, expect: holds('nothing else is known of it') };
   return { ...story, expect: { ...expect, required: [], allowed: [...expect.required, ...expect.allowed] } };
 };

@@ -21,6 +21,10 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
     const fenced = SOUND_LOCKS.filter((one) => one.fenced).map(({ name }) => name);
     return { why: `checks fencing tokens, and the lock ${lock.name} gives no fencing token`, hint: `Locks that do: ${fenced.join(', ')}.` };
   }
+  const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
+  if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
+  if (trials.some(({ phase }) => (phase === 'working') !== isSelfDriven(lock.customLock?.traits)))
+    return { why: 'has a trial whose phase does not fit: `working` is the only phase of a program with work of its own' };
   if (lock.stores === 'compare' && story.steps.length > 0)
     return {
       why: `needs a holder to disturb, and ${lock.name} is an optimistic lock without holders`,

@@ -23,6 +23,10 @@ const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>):
   const drawn = isRecord(random) ? entriesOf(random.faults) : [];
   const faults = [
     ...entriesOf(steps).map(([index, step]) => [['steps', index, 'inject'], isRecord(step) ? step.inject : undefined] as const),
+    ...entriesOf(steps).map(
+      ([index, step]) =>
+        [['steps', index, 'trial', 'fault'], isRecord(step) && isRecord(step.trial) ? step.trial.fault : undefined] as const,
+    ),
     ...drawn.map(([index, fault]) => [['random', 'faults', index], fault] as const),
   ];
   return faults.flatMap(([path, fault]) => (isRecord(fault) ? below(path, findMistakes(faultSchema, fault, placeOf)) : []));
@@ -68,7 +72,7 @@ const completeStory = (topology: TopologyKind, { workload, steps, recovery, ...o
     steps: steps.map((step, index) => ({
       ...step,
       name: step.name ?? defaultStepName(index),
-      when: step.when ?? (index === 0 ? firstMoment(workload) : { on: 'previous' }),
+      when: step.when ?? (index === 0 && !step.trial ? firstMoment(workload) : { on: 'previous' }),
     })),
     recovery: recovery ?? { grants: 3, within: ttl + 20_000 },
   };

@@ -6,6 +6,7 @@ import { expectationSchema } from '../../../model/expectation-schema.ts';
 import { parseExpect, SAFETY } from '../../../model/parse-expect.ts';
 import { ASKER_NAME, LOCK_FEATURES, LOCK_KINDS, MOST_ASKERS, TRIGGER_EVENTS } from '../../../model/scenario.ts';
 import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
+import { trialForm } from './trial-schema.ts';
 
 const millis = z.number().nonnegative();
 const range = z
@@ -127,7 +128,7 @@ const detain = z.strictObject({
   atMost: millis.describe('Milliseconds. Less than the lease, or the holder overruns it.'),
 });
 
-const ACTIONS = ['inject', 'await', 'heal', 'let', 'keep'] as const;
+const ACTIONS = ['inject', 'await', 'heal', 'let', 'keep', 'trial'] as const;
 
 const recovery = z.strictObject({
   grants: z.number().int().positive().describe('The number of grants that must follow the healing.'),
@@ -185,10 +186,11 @@ const formOf = ({ fault, lock }: OpenForms) => {
       heal: names.optional().describe('Heals the faults of earlier steps, by their names.'),
       let: contenders.optional().describe('Lets contenders make attempts. An empty list only waits for the trigger.'),
       keep: contenders.optional().describe('Keeps contenders from making attempts.'),
+      trial: trialForm(fault).optional().describe("Injects a fault at one of c1's requests, and then checks that the lock still works."),
     })
     .refine(
       (value) => ACTIONS.filter((action) => value[action] !== undefined).length === 1,
-      'a step does one thing: inject, await, heal, let or keep',
+      'a step does one thing: inject, await, heal, let, keep or trial',
     )
     .refine(
       ({ landsWithin, inject, when }) => landsWithin === undefined || (inject !== undefined && when?.on === 'event'),

@@ -1,0 +1,53 @@
+/** Reads from the run of several trials which of them were judged, and which broke the lock. */
+import { join } from 'node:path';
+import { HistoryReader } from '../../../history/read-history.ts';
+import type { Milestone } from '../../../model/event.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { CAUSES, type Cause, causeOf, findingOf } from '../cause.ts';
+import type { PlannedTrial } from './plan-trials.ts';
+import { hitsServers } from './trial-story.ts';
+
+export interface Suspicion {
+  readonly cause: Cause;
+  /** The trials up to the one in which it showed. Empty if it showed in the warm-up. */
+  readonly trials: readonly PlannedTrial[];
+}
+
+export interface BatchOutcome {
+  /** Trials whose aftermath ended, or showed a cause. */
+  readonly judged: readonly PlannedTrial[];
+  /** Trials whose request did not come, or could not get their error. */
+  readonly absent: readonly PlannedTrial[];
+  /** The trial in which the run ended early, without a cause. */
+  readonly failed: PlannedTrial | undefined;
+  readonly unreached: readonly PlannedTrial[];
+  readonly suspicions: readonly Suspicion[];
+}
+
+/** Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can explain. */
+export const causesIn = (result: RunResult, trials: readonly PlannedTrial[], isStuck: boolean): Cause[] => {
+  const breaches = CAUSES.filter((cause) => cause.breach && findingOf(cause, result));
+  const other = causeOf(result, 'own');
+  if (breaches.length > 0 || !other || trials.some(hitsServers)) return breaches;
+  return (other.dependsOnTime ? other.isStandstill && isStuck : true) ? [other] : [];
+};
+
+export const outcomeOfBatch = async (result: RunResult, trials: readonly PlannedTrial[]): Promise<BatchOutcome> => {
+  const firstLines = new Map<string, number>();
+  const ends = new Map<string, Milestone['what']>();
+  await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
+    if (event.type !== 'milestone') return;
+    if (event.what === 'triggered') firstLines.set(event.step, line);
+    ends.set(event.step, event.what);
+  });
+  const reached = trials.filter(({ name }) => firstLines.has(name));
+  const suspicions = causesIn(result, trials, [...ends.values()].includes('stuck')).map((cause) => {
+    const lastLine = Math.max(0, ...(findingOf(cause, result)?.lines ?? []));
+    return { cause, trials: reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= lastLine) };
+  });
+  const endedAs = (what: Milestone['what']): PlannedTrial[] => reached.filter(({ name }) => ends.get(name) === what);
+  const judged = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
+  const absent = endedAs('missed');
+  const [failed] = trials.filter((trial) => !judged.includes(trial) && !absent.includes(trial));
+  return { judged, absent, failed, unreached: trials.filter((trial) => !reached.includes(trial) && trial !== failed), suspicions };
+};

@@ -1,0 +1,95 @@
+/** Reads from a run without faults which requests a lock sends in each of its phases. */
+import { type HistorySource, readEvents } from '../../../history/read-history.ts';
+import type { ChangeKind } from '../../../model/conversation.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import { type LockPhase, VICTIM } from '../../../model/trial.ts';
+
+export interface LearnedRequest {
+  readonly phase: LockPhase;
+  /** Its number in the phase, among the heartbeats or among the other requests. On independent servers, among those to one server. */
+  readonly number: number;
+  readonly isHeartbeat: boolean;
+  readonly shape: string;
+  /** What requests of its shape were seen to do to the lock's key. */
+  readonly effects: ReadonlySet<ChangeKind>;
+}
+
+export interface LearnedLock {
+  readonly requests: readonly LearnedRequest[];
+  /** A holder can keep it for longer than a lease. */
+  readonly renews: boolean;
+  /** Its waiters are notified, and do not poll. */
+  readonly listens: boolean;
+  /** The lease in its runs. */
+  readonly ttl: Millis;
+  /** How long servers and contenders took to start. */
+  readonly startTime: Millis;
+}
+
+/** A waiter that polls has no last request. */
+const MOST_IN_PHASE = 8;
+
+type Request = EventOf<'request'>;
+
+/** The victim's requests in the step that is named after this phase. */
+const requestsIn = (events: readonly HistoryEvent[], phase: LockPhase, areIndependent: boolean): Request[] => {
+  const lineOf = (what: string): number =>
+    events.findIndex((event) => event.type === 'milestone' && event.step === phase && event.what === what);
+  const [from, to] = [lineOf('entered-phase'), lineOf('left-phase')];
+  const sent = events
+    .slice(from, Math.max(from, to))
+    .filter((event): event is Request => event.type === 'request' && event.by === VICTIM && event.topic !== 'other');
+  return areIndependent ? sent.filter(({ node }) => node === sent[0]?.node) : sent;
+};
+
+/** A request that follows the same request as before is a repetition. Bursts all look alike, so each counts. */
+const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Request, number])[] => {
+  const seen = new Set<string>();
+  const numbered = requests.map((request, index) => [request, index + 1] as const);
+  const isNew = ([{ shape, topic }, number]: readonly [Request, number]): boolean => {
+    const context = phase === 'working' || phase === 'holding' ? shape : `${requests[number - 2]?.shape} ${shape}`;
+    return (topic === 'burst' && number <= MOST_IN_PHASE / 2) || (!seen.has(context) && seen.add(context) !== undefined);
+  };
+  return numbered.filter(isNew).slice(0, MOST_IN_PHASE);
+};
+
+const effectsByShape = (events: readonly HistoryEvent[]): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
+  const shapes = new Map(events.flatMap((event) => (event.type === 'request' ? [[event.id, event.shape] as const] : [])));
+  const effects = new Map<string, Set<ChangeKind>>();
+  for (const event of events) {
+    const shape = event.type === 'change' ? shapes.get(event.request ?? -1) : undefined;
+    if (event.type === 'change' && shape !== undefined) effects.set(shape, (effects.get(shape) ?? new Set()).add(event.what));
+  }
+  return effects;
+};
+
+/** `ttl`: the lease that was asked for. */
+export const learnFrom = async (history: HistorySource, phases: readonly LockPhase[], ttl: Millis): Promise<LearnedLock> => {
+  const events = await readEvents(history);
+  const begin = events.find((event) => event.type === 'begin');
+  const effects = effectsByShape(events);
+  const sent = new Map(phases.map((phase) => [phase, requestsIn(events, phase, begin?.deciding?.grants === 'majority')]));
+  const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
+  const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
+  // A waiter that polls wakes up with an ordinary attempt.
+  if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) sent.delete('waking');
+  const requests = [...sent].flatMap(([phase, all]) => {
+    const heartbeat = phase === 'waiting' || phase === 'holding' ? all.find(({ topic }) => topic === 'heartbeat') : undefined;
+    const others = all.filter(({ topic }) => topic !== 'heartbeat');
+    return [...distinct(others, phase), ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
+      phase,
+      number,
+      isHeartbeat: topic === 'heartbeat',
+      shape,
+      effects: effects.get(shape) ?? new Set<ChangeKind>(),
+    }));
+  });
+  return {
+    requests,
+    renews: begin?.renewed === true || requests.some(({ phase }) => phase === 'holding'),
+    listens,
+    ttl: begin?.ttl ?? begin?.session ?? begin?.askedTtl ?? ttl,
+    startTime: millis(events.find(({ type }) => type === 'milestone')?.at ?? 0),
+  };
+};

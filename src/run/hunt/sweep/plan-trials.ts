@@ -1,0 +1,168 @@
+/** Lists the trials of a sweep: every request with every fault, the most telling faults first. */
+import type { FaultSpec } from '../../../model/scenario.ts';
+import type { Millis } from '../../../model/time.ts';
+import { ARRANGEMENTS, can } from '../../../model/topology.ts';
+import type { ServerError } from '../../../model/trap.ts';
+import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
+import type { HuntGround } from '../ground.ts';
+import type { LearnedLock, LearnedRequest } from './learn.ts';
+
+export interface PlannedTrial {
+  /** The name of its step. */
+  readonly name: string;
+  readonly trial: Trial;
+  /** The lease that it needs, if the usual one is too short. */
+  readonly ttl?: Millis;
+  /** It changes the servers or takes long, so no other trial shares its run. */
+  readonly isAlone?: true;
+}
+
+/** A fault, and the phases in which it tells something that the others do not. Default: all. */
+type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'next'> & { readonly phases?: readonly LockPhase[] };
+
+const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
+const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
+const CALLS = ['acquiring', 'releasing'] as const;
+const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
+
+const SINGLE_FAULTS: readonly Variant[] = [
+  { fault: 'late-request', lasts: 'lease' },
+  { fault: 'close-after' },
+  { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
+  { fault: 'late-reply', phases: NOT_WAITING },
+  { fault: 'late-request', lasts: 'lease', rival: 'gone', phases: ['holding'] },
+  { fault: 'NOSCRIPT' },
+  { fault: 'READONLY' },
+  { fault: KILL, lasts: 'lease', phases: ['waiting'] },
+  { fault: KILL, phases: NOT_WAITING },
+  { fault: 'late-reply', lasts: 'lease' },
+  { fault: 'close-before' },
+  { fault: 'close-before', lasts: 'timeouts', phases: CALLS },
+  { fault: 'close-before', lasts: 'lease', phases: ['waiting', 'waking', 'holding', 'working'] },
+  { fault: STOP, lasts: 'lease' },
+  { fault: 'late-request', rival: 'gone', phases: ['waiting'] },
+  { fault: 'late-request', phases: NOT_WAITING },
+  { fault: 'close-after', rival: 'gone', phases: ['waiting'] },
+  { fault: 'OOM' },
+  { fault: 'LOADING' },
+];
+
+const FURTHER_FAULTS: readonly Variant[] = [
+  { fault: 'late-reply', lasts: 'timeouts', rival: 'gone', phases: CALLS },
+  { fault: 'late-request', lasts: 'timeouts', rival: 'gone', phases: CALLS },
+  { fault: 'close-after', lasts: 'timeouts', rival: 'gone', phases: CALLS },
+  { fault: 'late-reply', lasts: 'lease', rival: 'gone' },
+  { fault: 'close-before', lasts: 'lease', rival: 'gone', phases: ['waiting', 'holding'] },
+  { fault: 'close-after', next: 'close-before', rival: 'gone' },
+  { fault: 'close-after', next: 'close-after' },
+  { fault: 'late-reply', lasts: 'lease', next: 'close-before' },
+  { fault: 'NOSCRIPT', next: 'close-after' },
+  { fault: 'close-before', lasts: 12_000, phases: ['waiting', 'holding'] },
+];
+
+/** Redis gives each error only to some requests. The tap has the last word. */
+const CAN_FAIL: Readonly<Record<ServerError, (request: LearnedRequest) => boolean>> = {
+  NOSCRIPT: ({ shape }) => shape.startsWith('script'),
+  READONLY: ({ effects }) => effects.size > 0,
+  OOM: ({ effects }) => effects.has('created'),
+  LOADING: ({ isHeartbeat }) => !isHeartbeat,
+};
+
+const fits = ({ fault, phases }: Variant, request: LearnedRequest, { topology }: HuntGround): boolean => {
+  const canFail = typeof fault === 'string' && fault in CAN_FAIL ? CAN_FAIL[fault as ServerError] : undefined;
+  return (phases?.includes(request.phase) ?? true) && (!canFail || (can(topology, 'redis') && canFail(request)));
+};
+
+/** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
+const nodeChoices = ({ fault, lasts }: Variant, { voters }: HuntGround): readonly Pick<Trial, 'nodes'>[] => {
+  if (voters.length === 0) return [{}];
+  const counts =
+    typeof fault !== 'string' ? [voters.length] : [voters.length, 1, ...(lasts === 'lease' ? [Math.ceil(voters.length / 2)] : [])];
+  return [...new Set(counts)].map((count) => ({ nodes: voters.slice(0, count) }));
+};
+
+const nameOf = ({ phase, request, heartbeat, shape, nodes, fault, lasts, rival, next }: Trial, repeat: number): string =>
+  [
+    phase,
+    heartbeat && 'heartbeat',
+    shape ?? request,
+    typeof fault === 'object' ? fault.kind : fault,
+    lasts,
+    rival,
+    next,
+    nodes && `on-${nodes.length}`,
+    repeat > 0 && repeat + 1,
+  ]
+    .filter(Boolean)
+    .join('-')
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-');
+
+const planned = (trial: Trial, more: Omit<PlannedTrial, 'name' | 'trial'> = {}, repeat = 0): PlannedTrial => ({
+  name: nameOf(trial, repeat),
+  trial,
+  ...more,
+});
+
+/** A waiter that has missed its notification may sleep for a lease. That shows only if the lease is long. */
+const LISTENERS_TTL: Millis = 4_000;
+/** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
+const SELF_DRIVEN_REPEATS = 4;
+
+const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, ground: HuntGround): PlannedTrial[] =>
+  variants.flatMap((variant) =>
+    lock.requests
+      .filter((request) => fits(variant, request, ground))
+      .flatMap(({ phase, number, isHeartbeat, shape }) => {
+        const { phases: _, ...fault } = variant;
+        const which = phase === 'working' ? { shape } : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
+        const isBrief = fault.lasts === undefined && String(fault.fault).startsWith('late');
+        const needsLongLease = isBrief && phase === 'waiting' && lock.listens && ground.mayChangeTtl && can(ground.topology, 'redis');
+        const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
+        return nodeChoices(variant, ground).flatMap((nodes) =>
+          Array.from({ length: repeats }, (_, repeat) =>
+            planned({ phase, ...which, ...nodes, ...fault }, needsLongLease ? { ttl: LISTENERS_TTL } : {}, repeat),
+          ),
+        );
+      }),
+  );
+
+/** The rival keeps the lock for longer than a waiter may be willing to wait. */
+const longWait = (lasts: Millis, lock: LearnedLock, { mayChangeTtl, ownWork }: HuntGround): PlannedTrial[] => {
+  const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
+  if (ownWork !== undefined || !(outlasts || mayChangeTtl)) return [];
+  return [planned({ phase: 'waiting', lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
+};
+
+export const singleFaults = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => {
+  const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
+  return [...longWait(16_000, lock, ground), ...(ground.ownWork === undefined ? stops : []), ...atEachRequest(SINGLE_FAULTS, lock, ground)];
+};
+
+const serverFaults = ({ topology, voters, canRestartAll }: HuntGround): FaultSpec[] => [
+  ...(canRestartAll ? [{ kind: 'kill', nodes: 'all' } as const] : []),
+  ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
+  ...(can(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one' ? [{ kind: 'kill', nodes: 'primary' } as const] : []),
+];
+
+export const furtherTrials = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => {
+  const phases = ground.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
+  const onServers = serverFaults(ground).flatMap((fault, index) =>
+    phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
+  );
+  const isReplicated = can(ground.topology, 'replication') && can(ground.topology, 'redis') && ground.ownWork === undefined;
+  const unreplicated = planned({ phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' }, { isAlone: true });
+  return [
+    ...longWait(70_000, lock, ground),
+    ...(isReplicated ? [unreplicated] : []),
+    ...onServers,
+    ...atEachRequest(FURTHER_FAULTS, lock, ground),
+  ];
+};
+
+/** Roughly, with its aftermath. */
+export const timeOf = ({ trial: { lasts = 'moment' }, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
+  const lease = ttl ?? lock.ttl;
+  const fault = typeof lasts === 'number' ? lasts : { moment: lease / 4, lease: 1.5 * lease, timeouts: 4_000 }[lasts];
+  return 1_000 + fault + (lock.renews ? Math.max(1_200, lease / 3) : 0);
+};

@@ -1,0 +1,192 @@
+/**
+ * The sweep learns a lock's requests, and tries each with every fault. Trials share servers and processes for as long as their aftermath is clean.
+ * A bug is confirmed on fresh ones, and reported once.
+ */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import type { Story } from '../../../model/scenario.ts';
+import { type Clock, type Millis, millis } from '../../../model/time.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { type Cause, idOf, isAmong } from '../cause.ts';
+import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
+import { type Find, nameOfFind } from '../investigate.ts';
+import type { SweepTally, Tally } from '../tally.ts';
+import { onWorkers } from '../workers.ts';
+import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
+import { type LearnedLock, learnFrom } from './learn.ts';
+import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
+import { TrialQueue } from './trial-queue.ts';
+import { learningTrials, phasesOn, storyOfTrials } from './trial-story.ts';
+
+export type SweepStage = 'single' | 'further';
+
+export interface SweepProgress {
+  readonly stage: SweepStage;
+  readonly begun: number;
+  readonly trials: number;
+  readonly timeLeft: Millis;
+}
+
+export interface SweepOptions extends HuntOptions {
+  readonly stages: readonly SweepStage[];
+  /** The most runs at once. A trial mostly waits. */
+  readonly mostJobs: number;
+  readonly clock: Clock;
+  readonly onProgress: (progress: SweepProgress) => void;
+  readonly onFind: (find: Find) => Promise<void>;
+}
+
+const PLANS = { single: singleFaults, further: furtherTrials } as const;
+const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
+/** Repeats of a trial in which its bug must show again. */
+const CONFIRMATIONS = 2;
+/** A self-driven program may need several tries to meet the same moment. */
+const SELF_DRIVEN_TRIES = 6;
+
+export class Sweep {
+  readonly #options: SweepOptions;
+  /** Causes that are ignored, reported, or being confirmed. */
+  readonly #known: Set<string>;
+  #tally: Tally;
+  #runs = 0;
+
+  constructor(options: SweepOptions) {
+    this.#options = options;
+    this.#tally = options.tally;
+    this.#known = new Set([...options.ignored, ...(options.tally.sweep?.found ?? [])]);
+  }
+
+  async run(): Promise<void> {
+    const { ground, stages, signal, shard: { index, total } = WHOLE } = this.#options;
+    const lock = await this.#learn();
+    if (!lock) return;
+    // Each machine learns for itself, so a trial belongs to a part by its name alone.
+    const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
+    const plans = stages.map((stage) => [stage, PLANS[stage](lock, ground).filter(isMine)] as const);
+    this.#update({ requests: lock.requests.length });
+    for (const [stage, trials] of plans)
+      this.#updateStage(stage, () => ({ trials: trials.length, tried: trials.filter((trial) => this.#isDone(trial)).length }));
+    for (const [stage, trials] of plans) if (!signal.aborted) await this.#sweep(stage, trials, lock);
+  }
+
+  async #learn(): Promise<LearnedLock | undefined> {
+    const { ground, doing, runner } = this.#options;
+    doing("learning the lock's requests");
+    const trials = learningTrials(ground);
+    const result = await this.#run(trials);
+    if (!result) return undefined;
+    const { judged, suspicions } = await outcomeOfBatch(result, trials);
+    const lock = await learnFrom(join(result.folder, 'history.jsonl'), phasesOn(ground), ground.ttl);
+    for (const suspicion of suspicions) await this.#confirm(suspicion, result);
+    runner.discard(result);
+    if (judged.length === trials.length && lock.requests.length > 0) return lock;
+    this.#setTally({ doubt: result.failure ?? result.doubts[0] ?? 'the tap saw no request of the lock' });
+    return undefined;
+  }
+
+  async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
+    const { jobs, mostJobs, signal, clock, runner, onProgress } = this.#options;
+    const open = trials.filter((trial) => !this.#isDone(trial));
+    const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime, jobs, mostJobs });
+    const began = clock.now();
+    const onStep = (step?: string): void => {
+      if (step !== undefined) queue.begin(step);
+      onProgress({ stage, begun: trials.length - queue.unbegun, trials: trials.length, timeLeft: queue.timeLeft });
+    };
+    onStep();
+    await onWorkers(queue.runsAtOnce, signal, async () => {
+      const batch = queue.take();
+      const result = batch.length > 0 ? await this.#run(batch, { onStep }) : undefined;
+      if (!result) return false;
+      const { judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
+      queue.giveBack(unreached, failed);
+      if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
+      const undecided = new Set<PlannedTrial | undefined>();
+      for (const suspicion of suspicions) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
+      const tried = judged.filter((trial) => !undecided.has(trial));
+      this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
+      this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
+      runner.discard(result);
+      return true;
+    });
+    this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
+  }
+
+  /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
+  async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
+    const { signal, seed, onFind, runner, ground } = this.#options;
+    if (isAmong(cause, this.#known)) return true;
+    this.#known.add(idOf(cause));
+    const name = nameOfFind(cause, seed);
+    const tries = ground.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;
+    const alone = trials
+      .slice(-1)
+      .flatMap((trial) =>
+        Array.from({ length: tries }, (_, index) => ({ ...trial, name: index === 0 ? trial.name : `${trial.name}-again-${index}` })),
+      );
+    const candidates = [...Array.from({ length: CONFIRMATIONS }, () => alone), ...(trials.length > 1 ? [trials] : [])];
+    let find: Pick<Find, 'story' | 'result' | 'count' | 'runs' | 'isShrunk'> | undefined;
+    for (const [index, candidate] of candidates.entries()) {
+      const result = await this.#run(candidate, { name });
+      if (!result) break;
+      if (await this.#shows(cause, result, candidate)) {
+        find = {
+          story: this.#storyOf(candidate),
+          result,
+          count: 2,
+          runs: candidate === alone ? index + 2 : 2,
+          isShrunk: candidate === alone,
+        };
+        break;
+      }
+      runner.discard(result);
+    }
+    // Lines prove such a breach, however seldom it happens.
+    if (!find && cause.breach && !cause.dependsOnTime)
+      find = { story: this.#storyOf(trials), result: first, count: 1, runs: 1, isShrunk: false };
+    if (!find) {
+      this.#known.delete(idOf(cause));
+      if (!signal.aborted) this.#setTally({ unconfirmed: this.#tally.unconfirmed + 1 });
+      return !signal.aborted;
+    }
+    this.#update({ found: [...this.#sweepTally.found, idOf(cause)] });
+    await onFind({ ...find, cause, name, isRepeatable: find.count > 1, isCutShort: signal.aborted });
+    return true;
+  }
+
+  async #shows(cause: Cause, result: RunResult, trials: readonly PlannedTrial[]): Promise<boolean> {
+    return (await outcomeOfBatch(result, trials)).suspicions.some((suspicion) => suspicion.cause === cause);
+  }
+
+  #storyOf(trials: readonly PlannedTrial[]): Story {
+    return withLockOptions(storyOfTrials(trials, this.#options.ground), this.#options.lockOptions);
+  }
+
+  #run(trials: readonly PlannedTrial[], more: { name?: string; onStep?: (step: string) => void } = {}): Promise<RunResult | undefined> {
+    const { runner, seed, signal } = this.#options;
+    this.#runs += 1;
+    return runner.run({ name: 'sweep', ...more, story: this.#storyOf(trials), seed: `${seed}-s${this.#runs}`, signal, mayBePartial: true });
+  }
+
+  #isDone({ name }: PlannedTrial): boolean {
+    return this.#sweepTally.done.includes(name);
+  }
+
+  get #sweepTally(): SweepTally {
+    return this.#tally.sweep ?? { requests: 0, single: NOT_BEGUN, further: NOT_BEGUN, done: [], found: [] };
+  }
+
+  #updateStage(stage: SweepStage, change: (before: SweepTally[SweepStage]) => Partial<SweepTally[SweepStage]>): void {
+    const before = this.#sweepTally[stage];
+    this.#update({ [stage]: { ...before, ...change(before) } });
+  }
+
+  #update(change: Partial<SweepTally>): void {
+    this.#setTally({ sweep: { ...this.#sweepTally, ...change } });
+  }
+
+  #setTally(change: Partial<Tally>): void {
+    this.#tally = { ...this.#tally, ...change };
+    this.#options.onTally(this.#tally);
+  }
+}

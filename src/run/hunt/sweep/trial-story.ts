@@ -1,0 +1,49 @@
+/** Turns trials into a story. They run one after the other on the same servers and processes. */
+import { mayViolate } from '../../../model/expectation.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
+import { contenderNames, type Step, type Story } from '../../../model/scenario.ts';
+import { can } from '../../../model/topology.ts';
+import type { LockPhase } from '../../../model/trial.ts';
+import type { HuntGround } from '../ground.ts';
+import type { PlannedTrial } from './plan-trials.ts';
+
+const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'mutual-exclusion:expired-grant', 'grant'] as const;
+
+export const phasesOn = ({ ownWork }: HuntGround): readonly LockPhase[] =>
+  ownWork === undefined ? ['acquiring', 'waiting', 'waking', 'holding', 'releasing'] : ['working'];
+
+export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean =>
+  typeof fault === 'object' && !effectsOf(fault.kind).hitsContender && !effectsOf(fault.kind).cancels;
+
+/** All trials must ask for the same lease. */
+export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGround): Story => {
+  const { topology, voters, queues, ownWork } = ground;
+  const ttl = trials[0]?.ttl ?? ground.ttl;
+  const contenders = queues ? 3 : 2;
+  // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
+  const warmUp: PlannedTrial = { name: 'warm-up', trial: { phase: ownWork === undefined ? 'waking' : 'working' } };
+  const steps = [warmUp, ...trials].map(({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }));
+  return {
+    ...(voters.length > 0 && { servers: { independent: voters.length } }),
+    ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' } }),
+    workload: {
+      contenders,
+      ttl,
+      hold: [0, 0],
+      think: [0, 0],
+      retry: [40, 60],
+      ...(ground.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
+      ...(ownWork === undefined && { waiting: contenderNames(contenders) }),
+    },
+    steps,
+    recovery: { grants: 1, within: Math.min(ttl, ground.ttl) + 2_000 },
+    coverage: { faultsMeetLiveLock: false },
+    expect: mayViolate(
+      trials.some(hitsServers) ? [...HELD_UP, 'mutual-exclusion:split-brain'] : HELD_UP,
+      'a fault may take the lock from its holder, and no duty may be broken',
+    ),
+  };
+};
+
+/** Each step is named after its phase. */
+export const learningTrials = (ground: HuntGround): PlannedTrial[] => phasesOn(ground).map((phase) => ({ name: phase, trial: { phase } }));

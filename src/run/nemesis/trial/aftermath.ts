@@ -1,0 +1,98 @@
+/** Most real bugs are state that a fault leaves behind. With everything healed, the aftermath lets that state show. */
+import { lockModelOf } from '../../../history/lock-model.ts';
+import { pause } from '../../../model/deadline.ts';
+import type { Begin } from '../../../model/event.ts';
+import { duration, list } from '../../../model/phrases.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import { RIVAL, VICTIM } from '../../../model/trial.ts';
+import type { Cast } from './cast.ts';
+
+/** Longer than the duties let a waiter sleep beside a free lock. */
+const BACKOFF: Millis = 6_500;
+/** A program may be started again in this time, on a busy machine. */
+const START_LIMIT: Millis = 30_000;
+/** Long enough for a rival's request to be on its way. */
+export const SENT: Millis = 100;
+/** The last hold outlasts a lease up to this length. Of a longer lease, the first renewal is enough. */
+const SHORT_LEASE: Millis = 1_500;
+
+/** The lock did not let a trial go on. */
+export class StuckError extends Error {}
+
+export interface Setting {
+  /** All askers. */
+  readonly names: readonly string[];
+  readonly ttl: Millis;
+  readonly signal: AbortSignal;
+}
+
+export class Aftermath {
+  /** How long a waiter may have to wait while nobody holds the lock. */
+  readonly patience: Millis;
+  /** How long the servers may keep the lock of a contender that is gone. */
+  readonly expiry: Millis;
+  readonly #cast: Cast;
+  readonly #names: readonly string[];
+  readonly #ttl: Millis;
+  readonly #signal: AbortSignal;
+  /** Undefined until a hold was long enough to show it. */
+  #renews: boolean | undefined;
+
+  constructor(cast: Cast, begin: Begin, { names, ttl, signal }: Setting) {
+    this.expiry = millis(lockModelOf(begin).outlivesOwner) || ttl;
+    this.patience = this.expiry + BACKOFF;
+    this.#cast = cast;
+    this.#names = names;
+    this.#ttl = ttl;
+    this.#signal = signal;
+    this.#renews = begin.renewed;
+  }
+
+  /** A holder can keep the lock for longer than a lease. */
+  get renews(): boolean {
+    return this.#renews === true;
+  }
+
+  /** @throws StuckError */
+  async take(name: string): Promise<void> {
+    const cast = this.#cast;
+    if (!(await cast.until(() => cast.is(name, 'idle', 'asking', 'inside'), this.patience + START_LIMIT)))
+      throw new StuckError(`${name} did not ask for the lock again within ${duration(this.patience + START_LIMIT)}`);
+    if (!(await cast.take(name, this.patience))) throw new StuckError(`${name} did not get the lock within ${duration(this.patience)}`);
+  }
+
+  /** Holders leave, and no contender begins to ask: every waiter must get the lock. @throws StuckError */
+  async drain(): Promise<void> {
+    const cast = this.#cast;
+    await Promise.all(this.#names.map((name) => cast.leave(name)));
+    const active = (): string[] => this.#names.filter((name) => cast.wantsLock(name) || cast.is(name, 'inside'));
+    while (active().length > 0) {
+      const before = active().length;
+      if (!(await cast.until(() => active().length < before, this.patience)))
+        throw new StuckError(`${list(active())} did not get the lock within ${duration(this.patience)}`);
+    }
+  }
+
+  /** @throws StuckError */
+  async run(): Promise<void> {
+    await this.drain();
+    // The victim stays alive and idle.
+    await this.take(RIVAL);
+    await this.drain();
+    await this.take(VICTIM);
+    await this.#workLong();
+    await this.drain();
+  }
+
+  /** The victim works for as long as its lock allows, while the rival asks. */
+  async #workLong(): Promise<void> {
+    const cast = this.#cast;
+    const renewals = cast.count('renewals', VICTIM);
+    const hasRenewed = (): boolean => cast.count('renewals', VICTIM) > renewals;
+    this.#renews ??= await cast.until(hasRenewed, 0.9 * this.#ttl);
+    await cast.ask(RIVAL);
+    const isOver = (): boolean => !cast.is(VICTIM, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
+    if (this.#renews) await cast.until(isOver, 1.2 * this.#ttl);
+    await pause(SENT, this.#signal);
+  }
+}

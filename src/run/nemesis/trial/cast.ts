@@ -1,0 +1,129 @@
+/** Directs each contender by its gates, one move at a time, and knows from the history what it is doing. */
+import type { HistoryEvent } from '../../../model/event.ts';
+import { processOf } from '../../../model/life.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { ContenderControl } from '../../faults/contender-control.ts';
+import { unlessLate } from '../unless-late.ts';
+import type { Watch } from '../watch.ts';
+
+/** `idle`: it waits at its acquire gate. `busy`: it starts, releases the lock, or is between two attempts. */
+type Activity = 'idle' | 'asking' | 'inside' | 'busy';
+
+export class Cast {
+  readonly #contenders: ContenderControl;
+  readonly #watch: Watch;
+  readonly #signal: AbortSignal;
+  readonly #activities = new Map<string, Activity>();
+  /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
+  readonly #wishes = new Map<string, 'once' | 'until-inside'>();
+  /** The owners of the entries on the servers, by node and name. */
+  readonly #entries = new Map<string, string | undefined>();
+  /** How often each contender has entered, and has renewed its lock or sent a request during a hold. */
+  readonly #counts = { enters: new Map<string, number>(), renewals: new Map<string, number>(), requests: new Map<string, number>() };
+
+  constructor(contenders: ContenderControl, watch: Watch, signal: AbortSignal) {
+    this.#contenders = contenders;
+    this.#watch = watch;
+    this.#signal = signal;
+  }
+
+  /** Must be called with every event of the history. */
+  see(event: HistoryEvent): void {
+    const { writer } = event;
+    switch (event.type) {
+      case 'gate':
+        if (event.gate === 'acquire') this.#activities.set(writer, event.state === 'waiting' ? 'idle' : 'asking');
+        return;
+      case 'invoke':
+        if (event.f !== 'acquire') return;
+        this.#activities.set(writer, 'asking');
+        if (this.#wishes.get(writer) === 'once') this.#grantWish(writer);
+        return;
+      case 'enter':
+        this.#activities.set(writer, 'inside');
+        this.#count('enters', processOf(writer));
+        if (this.#wishes.has(writer)) this.#grantWish(writer);
+        return;
+      case 'exit':
+        return void this.#activities.set(writer, 'busy');
+      case 'death':
+        for (const name of this.#activities.keys()) if (processOf(name) === event.contender) this.#activities.set(name, 'busy');
+        return;
+      case 'ok':
+        if (event.f === 'extend') this.#count('renewals', processOf(writer));
+        return;
+      case 'request':
+        if (event.topic === 'lock') this.#count('requests', event.by);
+        return;
+      case 'change':
+        this.#changed(event);
+    }
+  }
+
+  #changed({ node, key, entry, what, by, replicated }: Extract<HistoryEvent, { type: 'change' }>): void {
+    const id = JSON.stringify([node, key, entry]);
+    if (replicated) return;
+    if (what === 'created') this.#entries.set(id, by);
+    else if (what !== 'renewed' && what !== 'overwritten') this.#entries.delete(id);
+    else if (by !== undefined && this.is(by, 'inside')) this.#count('renewals', by);
+  }
+
+  #count(what: 'enters' | 'renewals' | 'requests', name: string): void {
+    this.#counts[what].set(name, this.count(what, name) + 1);
+  }
+
+  /** Without a name: of all contenders. */
+  count(what: 'enters' | 'renewals' | 'requests', name?: string): number {
+    const counts = this.#counts[what];
+    return name === undefined ? [...counts.values()].reduce((sum, count) => sum + count, 0) : (counts.get(name) ?? 0);
+  }
+
+  #grantWish(name: string): void {
+    this.#wishes.delete(name);
+    // It may have died since, and its next incarnation finds the gate closed.
+    this.#contenders.gate(name, 'acquire', 'closed').catch(() => {});
+  }
+
+  is(name: string, ...activities: readonly Activity[]): boolean {
+    return activities.includes(this.#activities.get(name) ?? 'busy');
+  }
+
+  wantsLock(name: string): boolean {
+    return this.#wishes.has(name) || this.is(name, 'asking');
+  }
+
+  hasEntry(name: string): boolean {
+    return [...this.#entries.values()].includes(processOf(name));
+  }
+
+  /** Lets it ask for the lock. Once inside, it stays until `leave`. */
+  async ask(name: string, wish: 'once' | 'until-inside' = 'until-inside'): Promise<void> {
+    if (this.is(name, 'inside')) return;
+    await this.#contenders.gate(name, 'exit', 'closed');
+    this.#wishes.set(name, wish);
+    await this.#contenders.gate(name, 'acquire', 'open');
+  }
+
+  /** It leaves now, or as soon as it has entered. */
+  leave(name: string): Promise<void> {
+    return this.#contenders.gate(name, 'exit', 'open');
+  }
+
+  /** It begins no further attempt. */
+  keep(name: string): Promise<void> {
+    this.#wishes.delete(name);
+    return this.#contenders.gate(name, 'acquire', 'closed');
+  }
+
+  /** @returns whether it is inside within the limit */
+  async take(name: string, limit: Millis): Promise<boolean> {
+    await this.ask(name);
+    return this.until(() => this.is(name, 'inside'), limit);
+  }
+
+  /** @returns whether the condition has come true within the limit */
+  async until(condition: () => boolean, limit: Millis): Promise<boolean> {
+    this.#watch.mark();
+    return condition() || (await unlessLate(this.#watch.next(condition, limit, this.#signal), undefined, this.#signal)) !== undefined;
+  }
+}

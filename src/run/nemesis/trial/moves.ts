@@ -1,0 +1,126 @@
+/** The moves of the contenders in a trial: before the victim's phase, during the fault, and after it. */
+import { pause } from '../../../model/deadline.ts';
+import type { Millis } from '../../../model/time.ts';
+import { RIVAL, type Trial, VICTIM } from '../../../model/trial.ts';
+import { type Aftermath, SENT, type Setting } from './aftermath.ts';
+import type { Cast } from './cast.ts';
+
+/** Long enough for a rival's move, and shorter than usual timeouts. */
+export const MOMENT: Millis = 250;
+/** Clients give up a request, with all of its retries, within this time, or never. */
+export const TIMEOUTS: Millis = 8_000;
+/** Longer than the duties give a lock to tell its holder. */
+const REACTION: Millis = 700;
+/** It joins the queue behind the victim. */
+const FOLLOWER = 'c3';
+
+export interface Moves {
+  /** Brings all contenders to the moment before the phase. */
+  prepare(trial: Trial): Promise<void>;
+  /** Begins the phase. Resolves when it is over, or has shown all of its requests. */
+  play(trial: Trial): Promise<void>;
+  /** Resolves when the fault is to end. */
+  duringFault(trial: Trial): Promise<void>;
+  /** Lets what the fault has delayed meet the rival. */
+  afterFault(trial: Trial): Promise<void>;
+  aftermath(): Promise<void>;
+}
+
+interface Stage extends Setting {
+  readonly cast: Cast;
+  readonly aftermath: Aftermath;
+}
+
+/** For contenders that obey their gates. */
+export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): Moves => {
+  const isVictimDone = (): boolean => cast.is(VICTIM, 'inside', 'idle') && !cast.wantsLock(VICTIM);
+  /** How long a holder can stay, if it has just entered. */
+  const stay = (wanted: Millis): Millis => (aftermath.renews ? wanted : Math.min(wanted, ttl / 2));
+
+  const rivalMoves = async ({ rival }: Trial, limit: Millis): Promise<void> => {
+    const hasEntered = await cast.take(RIVAL, limit);
+    if (rival !== 'gone' || !hasEntered) return;
+    await cast.leave(RIVAL);
+    await cast.until(() => cast.is(RIVAL, 'idle'), MOMENT);
+  };
+
+  /** Lets a holder that has lost its lock renew it twice, and react. */
+  const renewAgain = async (): Promise<void> => {
+    const hasLeft = (): boolean => !cast.is(VICTIM, 'inside');
+    for (let round = 0; round < 2; round += 1) {
+      await cast.until(hasLeft, 1.5 * SENT);
+      const requests = cast.count('requests', VICTIM);
+      if (!(await cast.until(() => hasLeft() || cast.count('requests', VICTIM) > requests, ttl))) return;
+    }
+    await cast.until(hasLeft, REACTION);
+  };
+
+  return {
+    async prepare({ phase }) {
+      await Promise.all(names.map((name) => cast.keep(name)));
+      await aftermath.drain();
+      await cast.until(() => names.every((name) => cast.is(name, 'idle')), aftermath.patience);
+      if (phase !== 'acquiring') await aftermath.take(phase === 'waiting' || phase === 'waking' ? RIVAL : VICTIM);
+      if (phase !== 'waking') return;
+      await cast.ask(VICTIM);
+      await pause(stay(MOMENT), signal);
+    },
+
+    async play({ phase, lasts, fault }) {
+      if (phase === 'holding') return void (await cast.until(() => !cast.is(VICTIM, 'inside'), 0.9 * ttl));
+      if (phase === 'releasing') {
+        await cast.leave(VICTIM);
+        await cast.until(() => cast.is(VICTIM, 'idle'), aftermath.patience);
+      } else {
+        await (phase === 'waking' ? cast.leave(RIVAL) : cast.ask(VICTIM, 'once'));
+        const wait = fault === undefined && typeof lasts === 'number' ? lasts : stay(0.9 * ttl);
+        await cast.until(isVictimDone, phase === 'waiting' ? wait : aftermath.patience);
+      }
+      // Some requests, such as the end of a subscription, come after the call has returned.
+      await pause(SENT, signal);
+    },
+
+    async duringFault(trial) {
+      const { phase, lasts = 'moment', rival } = trial;
+      if (lasts === 'moment') return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
+      const holderStays = phase === 'waiting' && aftermath.renews && rival !== 'gone';
+      if (!holderStays) await cast.leave(RIVAL);
+      else if (names.includes(FOLLOWER)) await cast.ask(FOLLOWER);
+      if (lasts === 'timeouts') await cast.until(isVictimDone, TIMEOUTS);
+      else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
+      if (holderStays && lasts === 'lease') await cast.until(() => !cast.hasEntry(VICTIM), aftermath.expiry);
+      await rivalMoves(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
+    },
+
+    async afterFault({ phase, lasts = 'moment' }) {
+      if (phase === 'holding' && lasts !== 'moment' && aftermath.renews) await renewAgain();
+      // A waiter may have to connect again.
+      else if (phase === 'waiting' && cast.is(RIVAL, 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
+      else await cast.until(isVictimDone, stay(MOMENT));
+      if (!cast.is(VICTIM, 'inside')) return;
+      await cast.leave(VICTIM);
+      await cast.until(() => cast.is(VICTIM, 'idle'), stay(MOMENT));
+    },
+
+    aftermath: () => aftermath.run(),
+  };
+};
+
+/** For programs that decide themselves when to take the lock. */
+export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: Stage): Moves => {
+  const holds = async (count: number, limit: Millis, name?: string): Promise<boolean> => {
+    const wanted = cast.count('enters', name) + count;
+    return cast.until(() => cast.count('enters', name) >= wanted, limit);
+  };
+  return {
+    prepare: async () => {},
+    play: async () => void (await holds(3, aftermath.patience, VICTIM)),
+    async duringFault({ lasts = 'moment' }) {
+      // What was delayed meets the next hold of the same process.
+      if (lasts === 'moment') await holds(1, Math.min(ttl / 2, 3 * MOMENT), VICTIM);
+      else await pause(typeof lasts === 'number' ? lasts : 1.2 * ttl, signal);
+    },
+    afterFault: async () => {},
+    aftermath: async () => void (await holds(names.length + 1, 2 * aftermath.patience)),
+  };
+};

@@ -1,0 +1,51 @@
+/** The traps of one fault of a trial: one for all servers together, or one for each of several independent ones. */
+import { within } from '../../../model/deadline.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { TapControl, Trap, TrapSpec } from '../../../model/trap.ts';
+import { type Trial, VICTIM } from '../../../model/trial.ts';
+import { heldFor, type SprungTrap } from '../../faults/at-request.ts';
+
+/** Requests to independent servers that are sent together arrive within this time. */
+const TOGETHER: Millis = 30;
+
+export class Traps implements AsyncDisposable {
+  readonly scope: TrapSpec['scope'];
+  /** Resolves when the first has sprung, and the others have had their moment. */
+  readonly sprung: Promise<readonly SprungTrap[]>;
+  readonly #traps: readonly Trap[];
+
+  private constructor(traps: readonly Trap[], scope: TrapSpec['scope']) {
+    this.#traps = traps;
+    this.scope = scope;
+    const sprung: SprungTrap[] = [];
+    const springs = traps.map(async (trap) => {
+      const request = await trap.sprung;
+      if (request) sprung.push({ trap, request });
+    });
+    this.sprung = Promise.race(springs).then(async () => {
+      await within(TOGETHER, 'the other traps', Promise.all(springs)).catch(() => {});
+      // A request that comes later would be held back without a fault in the history.
+      await Promise.all(traps.filter((trap) => !sprung.some((one) => one.trap === trap)).map((trap) => trap.lift()));
+      return sprung;
+    });
+  }
+
+  static async set(tap: TapControl, { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial): Promise<Traps> {
+    const isOfTap = typeof fault === 'string';
+    const scope = isOfTap && lasts !== 'moment' ? 'contender' : 'connection';
+    const spec = {
+      contender: VICTIM,
+      topics: heartbeat ? ['heartbeat'] : ['lock', 'burst'],
+      ...(shape !== undefined && { shape }),
+      count,
+      holds: isOfTap ? heldFor(fault) : 'reply',
+      scope,
+    } as const satisfies TrapSpec;
+    const specs = nodes?.map((node) => ({ ...spec, nodes: [node] })) ?? [spec];
+    return new Traps(await Promise.all(specs.map((one) => tap.setTrap(one))), scope);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#traps.map((trap) => trap.lift()));
+  }
+}

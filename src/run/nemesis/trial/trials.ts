@@ -1,0 +1,126 @@
+/** Runs the trials of a story. Each sets a trap, begins the victim's phase, injects its fault when the trap springs, and ends with the aftermath. */
+import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import { askerNames, type FaultSpec, type Workload } from '../../../model/scenario.ts';
+import type { TapControl } from '../../../model/trap.ts';
+import { type RequestFault, type Trial, VICTIM } from '../../../model/trial.ts';
+import { aimAtRequests, isServerError, kindOfRequestFault, type SprungTrap } from '../../faults/at-request.ts';
+import { checkFault } from '../../faults/catalogue.ts';
+import type { ContenderControl } from '../../faults/contender-control.ts';
+import type { AimableFault } from '../../faults/fault.ts';
+import type { NemesisLog } from '../nemesis-log.ts';
+import type { Watch } from '../watch.ts';
+import { Aftermath, StuckError } from './aftermath.ts';
+import { Cast } from './cast.ts';
+import { directedMoves, MOMENT, type Moves, selfDrivenMoves } from './moves.ts';
+import { Traps } from './traps.ts';
+
+export interface TrialsOptions {
+  readonly begin: Begin;
+  readonly workload: Workload;
+  readonly contenders: ContenderControl;
+  readonly tap: TapControl;
+  readonly watch: Watch;
+  readonly log: NemesisLog;
+  readonly signal: AbortSignal;
+  /** Resolves to whether the fault was proved. */
+  readonly inject: (step: string, fault: AimableFault) => Promise<boolean>;
+  /** Resolves to whether the healing was proved. */
+  readonly heal: (step: string) => Promise<boolean>;
+}
+
+/** `absent`: the lock did not send that request, or the server could not give that error. */
+type Outcome = 'done' | 'absent' | 'unproved';
+
+export class Trials {
+  readonly #options: TrialsOptions;
+  readonly #cast: Cast;
+  readonly #moves: Moves;
+
+  constructor(options: TrialsOptions) {
+    const { begin, workload, contenders, watch, signal } = options;
+    const setting = { names: askerNames(workload), ttl: workload.ttl, signal };
+    this.#options = options;
+    this.#cast = new Cast(contenders, watch, signal);
+    const stage = { ...setting, cast: this.#cast, aftermath: new Aftermath(this.#cast, begin, setting) };
+    this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
+  }
+
+  /** Must be called with every event of the history. */
+  see(event: HistoryEvent): void {
+    this.#cast.see(event);
+  }
+
+  /** @returns whether the story can go on */
+  async run(step: string, trial: Trial): Promise<boolean> {
+    const { log } = this.#options;
+    try {
+      let outcome = await this.#try(step, trial);
+      // A lock that was mended may send fewer requests. Then its last one takes the fault.
+      for (let request = (trial.request ?? 1) - 1; outcome === 'absent' && request > 0 && !isServerError(trial.fault); request -= 1)
+        outcome = await this.#try(step, { ...trial, request });
+      if (outcome === 'unproved') return false;
+      if (outcome === 'absent') log.milestone(step, 'missed', `${VICTIM} sent no request that the fault fits while ${trial.phase}`);
+      else {
+        await this.#moves.aftermath();
+        log.milestone(step, 'settled', 'the lock works again');
+      }
+      return true;
+    } catch (error) {
+      if (!(error instanceof StuckError)) throw error;
+      log.milestone(step, 'stuck', error.message);
+      return false;
+    }
+  }
+
+  async #try(step: string, trial: Trial): Promise<Outcome> {
+    const { log, tap } = this.#options;
+    const { phase, fault, request, shape } = trial;
+    await this.#moves.prepare(trial);
+    await using traps = fault !== undefined && (request ?? shape) !== undefined ? await Traps.set(tap, trial) : undefined;
+    log.milestone(step, 'entered-phase', `${VICTIM} is ${phase}`);
+    if (fault === undefined) {
+      await this.#moves.play(trial);
+      log.milestone(step, 'left-phase', `${VICTIM} was ${phase}`);
+      return 'done';
+    }
+    // The phase may outlast the trial. It fails only with the run's signal, and so does the next move.
+    const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
+    const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
+    if (traps && !fits(fault, sprung)) return 'absent';
+    if (!(await this.#inject(step, trial, fault, sprung, traps))) return 'unproved';
+    if (!traps) void play();
+    // The contender gets its reply as soon as a fault of the catalogue stands.
+    if (typeof fault !== 'string') await traps?.[Symbol.asyncDispose]();
+    await this.#moves.duringFault(trial);
+    const next = trial.next && { phase, fault: trial.next, ...(trial.nodes && { nodes: trial.nodes }) };
+    await using nextTraps = next && (await Traps.set(tap, next));
+    if (!(await this.#options.heal(step))) return 'unproved';
+    if (next && nextTraps) await this.#tryNext(`${step}-next`, next, next.fault, nextTraps);
+    await this.#moves.afterFault(trial);
+    return 'done';
+  }
+
+  async #tryNext(step: string, trial: Trial, fault: RequestFault, traps: Traps): Promise<void> {
+    const { workload, heal } = this.#options;
+    const sprung = await Promise.race([traps.sprung, this.#cast.until(() => false, Math.max(workload.ttl / 2, MOMENT)).then(() => [])]);
+    if (fits(fault, sprung) && (await this.#inject(step, trial, fault, sprung, traps))) {
+      await this.#moves.duringFault(trial);
+      await heal(step);
+    }
+    await traps[Symbol.asyncDispose]();
+  }
+
+  #inject(step: string, { nodes }: Trial, fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[], traps?: Traps): Promise<boolean> {
+    const { begin, inject } = this.#options;
+    if (typeof fault !== 'string') return inject(step, checkFault(fault));
+    const scope = traps?.scope ?? 'connection';
+    const hit = scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
+    return inject(step, {
+      kind: kindOfRequestFault(fault),
+      aim: async () => aimAtRequests(fault, sprung, { contender: VICTIM, scope, nodes: hit }),
+    });
+  }
+}
+
+const fits = (fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
+  sprung.length > 0 && (!isServerError(fault) || sprung.every(({ request }) => request.errors.includes(fault)));

@@ -1,0 +1,29 @@
+/** The form of a trial in a scenario file. */
+import { z } from 'zod';
+import { PHASES, REQUEST_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
+
+/** `fault`: the form of a fault of the catalogue. */
+export const trialForm = (fault: z.ZodType<object>) =>
+  z
+    .strictObject({
+      phase: z.enum(PHASES).describe('What c1 is doing. working: the only phase of a program with work of its own.'),
+      request: z.number().int().min(1).max(100).optional().describe('The fault comes at this request of the phase, from 1.'),
+      heartbeat: z.literal(true).optional().describe("Heartbeats count, in place of the lock's requests."),
+      shape: z.string().optional().describe('Only requests count whose lines in the history have this shape.'),
+      nodes: z.array(z.string()).min(1).optional().describe('On independent servers: the fault hits that request to each of these.'),
+      fault: z
+        .union([z.enum(REQUEST_FAULTS), fault])
+        .optional()
+        .describe('What the tap does to the request, or a fault that comes while its reply is held back.'),
+      lasts: z
+        .union([z.enum(TRIAL_LENGTHS), z.number().positive()])
+        .optional()
+        .describe('A moment (the default), until the lease is over, until the call has ended (timeouts), or milliseconds.'),
+      rival: z.enum(['inside', 'gone']).optional().describe('Where c2 is when the fault ends. Default: inside.'),
+      next: z.enum(REQUEST_FAULTS).optional().describe("A second fault, for a moment, at c1's next request."),
+    })
+    .refine(
+      (trial) => typeof trial.fault !== 'string' || trial.request !== undefined || trial.shape !== undefined,
+      'this fault needs a request: add request: 1',
+    )
+    .meta({ id: 'trial' });
