@@ -17,11 +17,11 @@ const COMMAND = new URL('../../dist/bin/redlock-chaos.js', import.meta.url).path
 const JOB = ['run', '--baseline', 'accepted.yaml', '--on', 'sentinel'];
 const REPORTS = ['terminal', 'github', 'junit=reports/junit.xml', 'json=reports/runs.json'].flatMap((report) => ['--report', report]);
 const PROGRAM = ['--', 'python3', 'worker.py'];
-const IGNORES_ANSWER = `    lock = redis.lock(key, timeout=lease)
-    lock.acquire(blocking=False)
-    say(f"enter {key}")
-    if lock.owned():
-        lock.release()
+const IGNORES_ANSWER = `        lock = redis.lock(key, timeout=lease)
+        lock.acquire(blocking=False)
+        say(f"enter {key}")
+        if lock.owned():
+            lock.release()
 `;
 
 const folder = mkdtempSync(join(tmpdir(), 'nights-'));
@@ -59,7 +59,7 @@ const accepted = await exitCodeOf(...JOB, '--update-baseline', '--reason', 'jobs
 if (accepted !== EXIT.asExpected) throw new Error(`--update-baseline ended with ${accepted}`);
 const isGreen = only === 'red' || (await repeatJob('green', EXIT.asExpected));
 const worker = join(folder, 'worker.py');
-writeFileSync(worker, readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*/ms, IGNORES_ANSWER));
+writeFileSync(worker, readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*\n.*\n/m, IGNORES_ANSWER));
 const isRed = only === 'green' || (await repeatJob('red', EXIT.violated));
 if (isGreen && isRed) rmSync(folder, { recursive: true });
 else process.exitCode = 1;

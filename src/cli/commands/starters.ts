@@ -22,7 +22,12 @@ kube-apiserver comes from https://kubernetes.io/releases/download, or from conda
 const CLIENT_GO = 'go mod tidy && go build -o worker .    # the first build takes some minutes';
 
 export const STARTERS: Readonly<Record<string, Starter>> = {
-  python: { files: ['worker.py'], uses: "redis-py's lock", prepare: 'pip install redis', run: program('python worker.py') },
+  python: {
+    files: ['worker.py', 'async_worker.py'],
+    uses: "redis-py's lock",
+    prepare: 'pip install redis',
+    run: program('python worker.py'),
+  },
   node: {
     files: ['worker.mjs'],
     uses: 'ioredis and redis-semaphore',
