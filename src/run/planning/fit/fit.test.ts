@@ -124,3 +124,17 @@ describe('a custom lock without a feature that the story needs', () => {
     expect(planOf([feature], found).story.steps).toEqual([]);
   });
 });
+
+it.each<[RegExp, Story]>([
+  [
+    /needs 2 askers in one process, and the lock single has 1/,
+    story(undefined, { workload: { ...story().workload, roles: { c1: { askers: 2 } } } }),
+  ],
+  [
+    /cancels an acquire or a release, which the lock single does not support/,
+    story({ kind: 'cancel', contender: 'c1', operation: 'acquire' }),
+  ],
+  [/there is no asker c1\/2: give c1 a role with askers: 2/, story(undefined, { workload: { ...story().workload, waiting: ['c1/2'] } })],
+])('refuses a story: %s', (why, single) => {
+  expect(() => planRun(scenario({ single }), 'single', { lockOptions: {} }, 's')).toThrow(why);
+});
