@@ -212,7 +212,7 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: { exact: this.#keys, patterns: jobLock ? [patternOf(jobLock)] : [] },
+        keys: { exact: this.#keys, name: this.#lockName, patterns: jobLock ? [patternOf(jobLock)] : [] },
         onLocalhost: plan.topology === 'other' && namesOnlyPorts(environment, this.#history.begin.nodes),
         onFailure: (error) => this.#failure.abort(error),
       },

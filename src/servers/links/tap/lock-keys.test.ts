@@ -11,3 +11,8 @@ it('shows no value of a key that only * matches', () => {
   const keys = new LockKeys({ exact: ['orders'], patterns: ['*'] });
   expect([keys.has('customer'), keys.showsValueOf('customer'), keys.showsValueOf('orders')]).toEqual([true, false, true]);
 });
+
+it("finds the lock's name in a key with another prefix, if the lock's key has that name", () => {
+  const concerns = (key: string): boolean => new LockKeys({ exact: [key], name: 'orders' }).concerns('lock-signal:orders');
+  expect([concerns('lock:orders'), concerns('billing')]).toEqual([true, false]);
+});

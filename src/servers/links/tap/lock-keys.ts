@@ -4,6 +4,8 @@ export interface LockKeySpec {
   readonly exact: readonly string[];
   /** `*` stands for any text: `order:*`, or `*` for every key. */
   readonly patterns?: readonly string[];
+  /** The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is named after the lock too. */
+  readonly name?: string;
 }
 
 const EVERY_KEY = '*';
@@ -24,10 +26,13 @@ export class LockKeys {
   readonly patterns: readonly string[];
   /** The patterns other than `*`, split at their stars. */
   readonly #narrow: readonly (readonly string[])[];
+  /** The texts by which a key or channel is named after the lock. */
+  readonly #stems: readonly string[];
 
-  constructor({ exact, patterns = [] }: LockKeySpec) {
+  constructor({ exact, patterns = [], name }: LockKeySpec) {
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
+    this.#stems = this.exact.map((key) => (name && key.includes(name) ? name : key));
     this.#narrow = patterns.filter((pattern) => pattern !== EVERY_KEY).map((pattern) => pattern.split('*'));
   }
 
@@ -42,7 +47,7 @@ export class LockKeys {
 
   /** Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*` does not count. */
   isNamedAfterLock(name: string): boolean {
-    return this.exact.some((key) => name.includes(key)) || this.showsValueOf(name);
+    return this.#stems.some((stem) => name.includes(stem)) || this.showsValueOf(name);
   }
 
   /** Whether a request that names this key or channel has the topic `lock`. */
