@@ -40,6 +40,7 @@ export class ConnectionState {
     return {
       ...command,
       ...(isAboutLock && command.topic !== 'lock' && { topic: 'lock', disclosure: 'numbers' }),
+      ...(isAboutLock && name.startsWith('WAIT') && { text: [name, ...words.slice(1).map(Number)].join(' ') }),
       ...(name === 'EXEC' && queued && { results: queued.map(({ disclosure }) => disclosure) }),
       getsReply: this.#getsReply(name, words),
       isInTransaction: queued !== undefined || name === 'MULTI',

@@ -79,6 +79,7 @@ it('gives a transaction the topic of its commands, and describes each result', (
   const { seen, send, answer, pairs } = open();
   send('MULTI', 'GET orders', 'GET customer', 'EXEC', 'WAIT 1 100', 'MULTI', 'GET customer', 'EXEC');
   expect(seen.requests.map(({ topic }) => topic).join(' ')).toBe('lock lock other lock lock other other other');
+  expect(seen.requests[4]?.text).toBe('WAIT 1 100');
   answer('+OK\r\n+QUEUED\r\n+QUEUED\r\n', list('*', 'c1', 'Smith'), ':0\r\n');
   expect(pairs().slice(3)).toEqual(['4 ["c1", a string]', '5 0']);
 });
