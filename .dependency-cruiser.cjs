@@ -6,7 +6,7 @@ const LEVELS = {
   'src/servers': [['runtime'], ['links'], ['kinds']],
   'src/locks': [['built-in'], ['custom'], ['contender']],
   'src/judge': [['checkers'], ['duties'], ['verdict'], ['baseline'], ['cause'], ['explain'], ['logs']],
-  'src/run': [['faults'], ['nemesis'], ['planning'], ['testbed'], ['preflight', 'conductor'], ['hunt']],
+  'src/run': [['faults'], ['nemesis'], ['planning'], ['testbed'], ['service'], ['preflight', 'conductor'], ['hunt']],
   'src/judge/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
   'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['scorecard'], ['terminal', 'formats', 'html']],
   'src/cli': [['server-host'], ['api'], ['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline', 'logs'], ['run', 'watch'], ['hunt'], ['commands']],

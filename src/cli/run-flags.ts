@@ -1,6 +1,8 @@
 /** The options of `redlock-chaos run`. */
+
 import { availableParallelism } from 'node:os';
 import { UsageError } from '../model/errors.ts';
+import type { ServiceOptions } from '../model/service.ts';
 import type { Shard } from '../model/shard.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
@@ -12,7 +14,7 @@ import { isServerCommand } from '../servers/kinds/other/server-command.ts';
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;
 export type Infra = (typeof INFRA)[number];
 
-export interface RunFlags {
+export interface RunFlags extends ServiceOptions {
   readonly scenario?: readonly string[];
   readonly skip?: readonly string[];
   readonly replay?: string;

@@ -5,6 +5,7 @@ import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type HoldChange, Holds } from './holds.ts';
+import { KeyLeases } from './key-leases.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
@@ -41,6 +42,8 @@ export class RunState {
   readonly servers: ServerState;
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
+  /** Followed only for a service. */
+  readonly leases: KeyLeases;
   /** Contenders that the conductor killed at the end of the run. Their deaths explain nothing. */
   readonly killedAtEnd = new Set<string>();
 
@@ -50,6 +53,7 @@ export class RunState {
     this.contract = begin.contract ?? MUTEX;
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
+    this.leases = new KeyLeases(begin);
     this.holds = new Holds(begin, this.faults, this.servers);
   }
 
@@ -60,6 +64,8 @@ export class RunState {
     else if (event.type === 'gap') this.pauses.add(event);
     else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);
     const change = this.holds.observe(event, line);
+    if (this.begin.witness) this.leases.observe(event, line, (key) => this.holds.open(key));
+    if (this.begin.witness && change?.opened) this.leases.opened(change.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;
   }

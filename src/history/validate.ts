@@ -5,6 +5,7 @@ import { contractSchema } from '../model/contract.ts';
 import { CHANGES, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, MILESTONES, REMOVALS } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
+import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
 
@@ -68,6 +69,7 @@ const begin = z.object({
   contenders: z.array(z.string()),
   work: z.literal(true).optional(),
   lockPer: z.enum(['key', 'job']).optional(),
+  witness: z.enum(WITNESSES).optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),

@@ -6,8 +6,8 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
-import type { Clock, Millis } from '../model/time.ts';
-import { readProgramLine } from './program-line.ts';
+import type { Clock, Millis, Nanos } from '../model/time.ts';
+import { type ProgramLine, readProgramLine } from './program-line.ts';
 import { Tail } from './tail.ts';
 import { writeLine } from './writer.ts';
 
@@ -18,6 +18,13 @@ interface ProgramHold {
   readonly writer: string;
   readonly incarnation: number;
   readonly op: number;
+}
+
+interface LineDetails {
+  /** Default: now. */
+  readonly at?: Nanos | undefined;
+  /** For an `exit`: the hold has ended at an unknown time. */
+  readonly left?: true;
 }
 
 export interface WorkLogOptions {
@@ -65,25 +72,33 @@ export class WorkLog implements Disposable {
   }
 
   #copy(line: string): void {
-    const event = this.#read(line);
-    const hold = event?.type === 'exit' ? this.#holds.get(nameOf(event))?.pop() : undefined;
-    if (event?.type === 'enter') this.#enter(event);
-    else if (event && hold) this.#write({ ...event, ...hold });
-    else {
-      // The verdict reports such a line as damage.
-      this.misread ??= line;
-      writeLine(this.#history, this.#options.history, line);
-    }
+    const program = readProgramLine(line);
+    if (program && this.record(program)) return;
+    // The verdict reports such a line as damage.
+    this.misread ??= line;
+    writeLine(this.#history, this.#options.history, line);
   }
 
-  #read(line: string): EventOf<'enter' | 'exit'> | undefined {
-    const program = readProgramLine(line);
-    if (!program) return undefined;
+  /** Writes a line as if a program had reported it. @returns false for an `exit` without its `enter` */
+  record(program: ProgramLine, { at = this.#options.clock.now(), left }: LineDetails = {}): boolean {
+    const event = this.#eventOf(program, at);
+    if (event.type === 'enter') {
+      this.#enter(event);
+      return true;
+    }
+    const holds = this.#holds.get(nameOf(event));
+    const hold = holds?.pop();
+    if (holds?.length === 0) this.#holds.delete(nameOf(event));
+    if (hold) this.#write({ ...event, ...hold, ...(left && { left }) });
+    return hold !== undefined;
+  }
+
+  #eventOf(program: ProgramLine, at: Nanos): EventOf<'enter' | 'exit'> {
     const contender = processOf(program.who);
     // The contender itself also writes to the history, under its own name.
     const writer = contender === program.who ? `${contender}/work` : program.who;
     // The program's own time is ignored: the history uses the time of reading.
-    return { writer, incarnation: this.#incarnations.get(contender) ?? 1, seq: 0, at: 0, type: program.type, op: 0, key: program.key };
+    return { writer, incarnation: this.#incarnations.get(contender) ?? 1, seq: 0, at, type: program.type, op: 0, key: program.key };
   }
 
   #enter(event: EventOf<'enter'>): void {
@@ -96,11 +111,11 @@ export class WorkLog implements Disposable {
     this.#write({ ...event, ...hold });
   }
 
-  #write({ writer, incarnation, type, op, key }: EventOf<'enter' | 'exit'>): void {
-    const life = incarnationName(writer, incarnation);
+  #write(event: EventOf<'enter' | 'exit'>): void {
+    const life = incarnationName(event.writer, event.incarnation);
     const seq = (this.#counts.get(life) ?? 0) + 1;
     this.#counts.set(life, seq);
-    const line: HistoryEvent = { writer, incarnation, seq, at: this.#options.clock.now(), type, op, key };
+    const line: HistoryEvent = { ...event, seq };
     writeLine(this.#history, this.#options.history, JSON.stringify(line));
   }
 

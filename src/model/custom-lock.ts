@@ -1,10 +1,14 @@
 /** A custom lock: its source, and the traits that a preflight finds out. */
+
 import type { JobLock } from './job-lock.ts';
+import type { ServiceOptions, ServiceTraits } from './service.ts';
 import type { Millis } from './time.ts';
 import { can, type Endpoint, type NodeRole, type TopologyKind } from './topology.ts';
 
-/** A program in any language, or a module that a contender loads. */
-export type Source = { readonly kind: 'program'; readonly command: readonly string[] } | { readonly kind: 'module'; readonly file: string };
+/** A program in any language, or a module that a contender loads. `service`: the program is tested as it is. */
+export type Source =
+  | { readonly kind: 'program'; readonly command: readonly string[]; readonly service?: ServiceOptions }
+  | { readonly kind: 'module'; readonly file: string };
 
 /**
  * The lease that the preflight asks for. It is a whole number of seconds, because some servers count in seconds. And it is unusual: a lock with
@@ -78,6 +82,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly jobLock?: JobLock | null;
   /** Its servers hand out the jobs, so every copy that takes a job has competed for all of them. */
   readonly isQueue?: true;
+  /** Set for a self-driven program whose log or requests show its holds. */
+  readonly service?: ServiceTraits;
 }
 
 /** Whether its lock ends by itself after some time. */

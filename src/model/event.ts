@@ -1,7 +1,9 @@
 /** The lines of a history, as written and as read. Field order on disk is that of `docs/history-format.md`. */
+
 import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
 import type { Expectation, Reference } from './expectation.ts';
+import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
 
@@ -58,6 +60,8 @@ export interface Begin {
   readonly work?: true;
   /** What such a program locks on Redis, if its locks have a lease. `key`: each copy chooses its keys. `job`: a queue hands out the jobs. */
   readonly lockPer?: 'key' | 'job';
+  /** Such a program is a service, and this shows its holds. The times of their lines then decide whether two overlap. */
+  readonly witness?: Witness;
   /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
   readonly unwatched?: true;
   /** The history has a `gap` for every pause of a holder, including pauses of its program. Absent if it has only those of contenders. */

@@ -1,9 +1,10 @@
 /** The request of a test to the process that makes its runs, and the answer. */
+import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
-export interface LockTestRequest {
+export interface LockTestRequest extends ServiceOptions {
   /** A module's path, or a program with its arguments. */
   readonly lock: string | readonly string[];
   readonly scenarios: readonly string[];

@@ -1,5 +1,7 @@
 /** `testLock`: scenarios on a lock of the user's own, as a test of vitest, jest or node:test. */
+
 import { UsageError } from '../../model/errors.ts';
+import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -9,7 +11,8 @@ import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
-interface LockOptions {
+/** `load`, `key`, `enter` and `exit` are for a `command` that is a service. */
+interface LockOptions extends ServiceOptions {
   /** The lease to ask for, in milliseconds. Default: the scenario's. */
   readonly ttl?: Millis;
   /** Environment variables for the lock, besides those with the addresses of its servers. */
@@ -67,6 +70,10 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   ttl: wholeNumberFrom(1),
   env: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
   infra: INFRA,
+  load: ['a shell command', (value) => typeof value === 'string'],
+  key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],
+  enter: ["a list of messages, such as ['BEGIN job {key}']", isNames],
+  exit: ["a list of messages, such as ['END job {key}']", isNames],
 };
 
 const SURVIVES_OPTIONS: OptionRules<SurvivesOptions> = {

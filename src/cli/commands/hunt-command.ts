@@ -38,7 +38,7 @@ import type { CommandContext } from '../run/run-context.ts';
 import { withDefaults } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
-import { ON } from './run-options.ts';
+import { addServiceOptions, ON } from './run-options.ts';
 
 /** The parts of a hunt, in their order. */
 const PARTS = ['single', 'further', 'drawn'] as const;
@@ -152,7 +152,7 @@ export const addHuntCommand = (program: Command, run: Command, scenarios: readon
     .option('--seed <text>', 'repeat the schedules of a hunt; default: a new seed')
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'));
-  addBedOptions(huntCommand).action((typed: Partial<HuntFlags>) => {
+  addBedOptions(addServiceOptions(huntCommand)).action((typed: Partial<HuntFlags>) => {
     for (const name of typed.ignore ?? []) if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
     const configured = withConfiguration({ flags: typed, command }, readConfiguration(run.options, scenarios));
     const flags: HuntFlags = withDefaults(configured.flags);

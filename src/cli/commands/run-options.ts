@@ -53,6 +53,14 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
     .option('--env <name[=value]>', 'a variable to pass to your lock; may be repeated', variable)
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated));
 
+export const addServiceOptions = (command: Command): Command =>
+  command
+    .optionsGroup('A service, tested as it is ({listen} is a free port for each copy):')
+    .option('--load <command>', "a shell command that makes a copy take its lock: 'curl -X POST http://127.0.0.1:{listen}/orders/7/ship'")
+    .option('--key <pattern>', "the keys of its lock on Redis, such as 'order:*'; default: found in its requests")
+    .option('--enter <what>', "its log message for a grant, as for check: 'BEGIN job {key}'; may be repeated", repeated)
+    .option('--exit <what>', 'its log message for the end of the work; may be repeated', repeated);
+
 const addOwnServerOptions = (run: Command): void => {
   run
     .optionsGroup('Your own servers, instead of --on (choose --server, --stack or --own-redis):')
@@ -159,6 +167,7 @@ const addOutputOptions = (run: Command): Command =>
 /** `scenarioNames`: the parser of a list of scenarios. */
 export const addRunOptions = (run: Command, scenarioNames: ScenarioNames): Command => {
   addCommonOptions(run, scenarioNames);
+  addServiceOptions(run);
   addOwnServerOptions(run);
   addSelectionOptions(run, scenarioNames);
   addWorkloadOptions(run);

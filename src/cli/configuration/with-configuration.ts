@@ -1,4 +1,5 @@
 /** Adds the options of the configuration to those of a command line, which win. */
+import { SERVICE_OPTIONS } from '../../model/service.ts';
 import { isModule } from '../options.ts';
 import { ALL, anyServerOption, type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
 import type { Configuration } from './read-configuration.ts';
@@ -25,7 +26,7 @@ export const withConfiguration = (
   if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !names.includes(name));
   if (remaining.scenario) remaining.scenario = remaining.scenario.filter((name) => !typed.flags.skip?.includes(name));
   // Another lock: what belongs to the configured one does not concern it.
-  if (typed.flags.lock) delete remaining.on;
+  if (typed.flags.lock) for (const option of ['on', ...SERVICE_OPTIONS] as const) delete remaining[option];
   const isBuiltIn = typed.flags.lock && !typed.flags.lock.some(isModule);
   // Other servers.
   if (anyServerOption(typed.flags)) for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];

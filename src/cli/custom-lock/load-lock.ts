@@ -26,6 +26,7 @@ import { checkAnswers, usersServersIn } from '../external-servers/external-serve
 import { isModule } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
+import { serviceOptionsIn } from './service-options.ts';
 
 /** The values of `--on`. */
 export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter((kind) => kind !== 'other' && clientsOf(kind));
@@ -36,6 +37,7 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
   const option = anyServerOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
+  const service = serviceOptionsIn(flags, command);
   if (option && on !== undefined)
     throw new UsageError(`--on ${on} starts servers, and ${flagOf(option)} names others`, { hint: 'Leave out one of them.' });
   if (!isProgram && files.length === 0) {
@@ -52,7 +54,7 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
     });
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
-  if (isProgram) return [{ kind: 'program', command }];
+  if (isProgram) return [{ kind: 'program', command, ...(service && { service }) }];
   return [...new Set(files.map((file) => resolve(file)))].map((file) => ({ kind: 'module', file }));
 };
 

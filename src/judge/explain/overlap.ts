@@ -21,6 +21,7 @@ import { describeDetention, describeGrant, describeLateGrant, describeMinority, 
 import { describeKeyLosses } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
 import { describeSelfDriven } from './self-driven.ts';
+import { describeServiceOverlap } from './service.ts';
 import { describeKill, describeUnseenOverrun } from './unseen-lock.ts';
 
 type CauseOfKind<K extends Cause['kind']> = Extract<Cause, { readonly kind: K }>;
@@ -135,7 +136,7 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
   const { contender } = overlap.earlier;
   switch (cause.kind) {
     case 'self-driven':
-      return describeSelfDriven(overlap, narrator);
+      return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(overlap, narrator);
     case 'late-entry':
       return [
         narrator.facts.wasHit(contender, overlap.entering.enterAt)

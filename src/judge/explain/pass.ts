@@ -7,6 +7,7 @@ import type { CheckResult } from '../../model/verdict.ts';
 import { type BlockedQueue, entriesInWords, waitersOf } from '../checkers/availability/dead-waiters.ts';
 import type { Narrator } from './narrator.ts';
 import type { PassFacts } from './pass-facts.ts';
+import { describeServicePass } from './service.ts';
 import { describeHit, type SurvivedFault } from './survived-faults.ts';
 import { describeSurvivedKills, survivedKills } from './unseen-lock.ts';
 
@@ -17,6 +18,7 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   if (shown) return [`${plural(grants, 'grant')}. ${shown.text}${shown.why === undefined ? '' : ` That does not count: ${shown.why}.`}`];
   if (grants === 0) return [`${plural(holds, 'hold')}, and never two at once. The history does not say who else wanted the lock.`];
+  if (facts.run.begin.witness) return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
   if (facts.run.lock.evidence === 'self-driven')
     return [`${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another copy was at work meanwhile.`];
   if (facts.run.begin.stores === 'compare')

@@ -1,10 +1,26 @@
 /** Explains an overlap of self-driven programs by earlier faults, since they do not report how they got the lock. */
 
 import { processOf } from '../../model/life.ts';
+import type { Nanos } from '../../model/time.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
 import type { Narrator } from './narrator.ts';
 
 const FAULTS_SHOWN = 3;
+
+/** The last faults and promotions before a moment, as a sentence. */
+export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
+  const { facts } = narrator;
+  const events = [
+    ...facts.faults.flatMap(({ injectAt: at, words }) => (at <= moment ? [{ at, text: `${words} ${narrator.at(at)}` }] : [])),
+    ...facts.promotions.flatMap(({ at, node }) =>
+      at <= moment && node !== undefined
+        ? [{ at, text: `${node} became the ${facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary'} ${narrator.at(at)}` }]
+        : [],
+    ),
+  ].toSorted((one, other) => one.at - other.at);
+  const last = events.slice(-FAULTS_SHOWN).map(({ text }) => text);
+  return last.length === 0 ? 'No fault came before it.' : `Before that: ${last.join('; ')}.`;
+};
 
 export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string[] => {
   const { facts } = narrator;
@@ -21,15 +37,5 @@ export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string
       `${later} took over ${key} ${narrator.at(from)}, and ${earlier} went on.`,
     ];
   }
-  const events = [
-    ...before.map(({ injectAt: at, words }) => ({ at, text: `${words} ${narrator.at(at)}` })),
-    ...facts.promotions.flatMap(({ at, node }) =>
-      at <= from && node !== undefined
-        ? [{ at, text: `${node} became the ${facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary'} ${narrator.at(at)}` }]
-        : [],
-    ),
-  ].toSorted((one, other) => one.at - other.at);
-  const takeover = `${later} took over ${key} ${narrator.at(from)}, while ${earlier} was at work on it.`;
-  const last = events.slice(-FAULTS_SHOWN).map(({ text }) => text);
-  return [takeover, last.length === 0 ? 'No fault came before it.' : `Before that: ${last.join('; ')}.`];
+  return [`${later} took over ${key} ${narrator.at(from)}, while ${earlier} was at work on it.`, faultsBefore(from, narrator)];
 };

@@ -22,6 +22,7 @@ import type { Assignment, FromContender, ToContender } from './protocol.ts';
 import type { Recorder } from './recorder.ts';
 import { isClean, writeOutputTo } from './reuse.ts';
 import { Run } from './run.ts';
+import { runService } from './run-service.ts';
 
 /** Resolves when the message is written. If this process ended earlier, a message in a full channel would be lost. */
 const tell = (message: FromContender): Promise<void> =>
@@ -76,6 +77,10 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     const count = run.end({ type: 'stopped', pid: process.pid });
     return tell({ type: 'done', count });
   };
+  if (assignment.customLock?.source.kind === 'program' && assignment.customLock.source.service) {
+    await runService(assignment, assignment.customLock, { gates, ready, started: run.started, stop: run.stop.signal });
+    return done();
+  }
   if (assignment.customLock && isSelfDriven(assignment.customLock.traits)) {
     run.watchPauses(); // its work does not wait for `go`
     ready();

@@ -11,6 +11,8 @@ export interface Assignment {
   readonly name: string;
   readonly incarnation: number;
   readonly history: string;
+  /** The folder of the contenders' logs. */
+  readonly logs?: string;
   readonly origin: Origin;
   readonly seed: string;
   readonly lock: string;

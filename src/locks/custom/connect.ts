@@ -1,12 +1,13 @@
 /** Connects a contender to a custom lock: starts its program, or loads its module. */
 
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type CustomLock, type CustomLockAssignment, hasLease, leaseToRequest } from '../../model/custom-lock.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { type Open, openTogether } from '../../model/open-together.ts';
 import { askersOf, type Workload } from '../../model/scenario.ts';
+import { serviceOutputOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { nanos } from '../../model/time.ts';
 import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../../model/topology.ts';
@@ -22,6 +23,7 @@ import { KeyLookup } from './key-lookup.ts';
 import { ModuleDriver } from './module-driver.ts';
 import { OtherHolders } from './other-holders.ts';
 import { ProgramDriver } from './program-driver.ts';
+import { ServiceProcess } from './service-process.ts';
 
 /** Every server runs when a run starts. */
 const CONNECT_LIMIT: Millis = 5_000;
@@ -145,6 +147,25 @@ export const startWork = (
     return { ended: program.asker(1).acquire(), [Symbol.asyncDispose]: close };
   });
 
+/** Starts a copy of a service. */
+export const startService = (
+  { name, history, logs = dirname(history), servers, workload }: ContenderContext & { readonly logs?: string },
+  { source, on, traits, ...context }: CustomLockAssignment,
+): Promise<{ readonly service: ServiceProcess } & AsyncDisposable> =>
+  openTogether(async (open, close) => {
+    if (source.kind !== 'program') throw new Error('a module is no service');
+    const addresses = await clientsFor(on).addresses(servers, open);
+    const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
+    const environment = {
+      ...context.environment,
+      ...writeClientFiles(addresses, dirname(history), name),
+      ...variablesOf(name, { ...context, addresses, ttl }),
+    };
+    const output = join(logs, serviceOutputOf(name));
+    const service = open(await ServiceProcess.start({ command: source.command, load: source.service?.load, environment, output }));
+    return { service, [Symbol.asyncDispose]: close };
+  });
+
 /**
  * Starts a driver and has each asker acquire the lock once, so that its connections are open and its libraries are loaded when the run begins. A program
  * may end when it is refused: then it is started again.
@@ -191,9 +212,17 @@ interface DriverContext {
   readonly ttl: Millis;
 }
 
+const variablesOf = (contender: string, { addresses, lockName, ttl, workLog }: Omit<DriverContext, 'word'>): Record<string, string> => ({
+  ...addresses.variables,
+  LOCK_KEY: lockName,
+  LOCK_TTL_MS: String(ttl),
+  CONTENDER: contender,
+  REDLOCK_CHAOS_EVENTS: workLog,
+});
+
 const startDriver = async (source: CustomLock['source'], contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
   const { name } = contender;
-  const { addresses, lockName, word, workLog, ttl, hosts = new Map() } = context;
+  const { addresses, lockName, word, ttl, hosts = new Map() } = context;
   const environment = { ...context.environment, ...writeClientFiles(addresses, dirname(contender.history), name) };
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
@@ -203,14 +232,7 @@ const startDriver = async (source: CustomLock['source'], contender: ContenderCon
   }
   return new ProgramDriver({
     command: commandWithHosts(hosts, source.command),
-    environment: {
-      ...environment,
-      ...addresses.variables,
-      LOCK_KEY: lockName,
-      LOCK_TTL_MS: String(ttl),
-      CONTENDER: name,
-      REDLOCK_CHAOS_EVENTS: workLog,
-    },
+    environment: { ...environment, ...variablesOf(name, context) },
     word,
     lockName,
     log: (text) => void process.stdout.write(text),

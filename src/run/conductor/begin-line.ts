@@ -3,6 +3,7 @@
 import { hasHiddenLease, isSelfDriven } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import { askerNames, isLongWork } from '../../model/scenario.ts';
+import { witnessOf } from '../../model/service.ts';
 import type { Clock, Origin } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -47,7 +48,8 @@ export const beginLineOf = (
     ...(traits?.staysWhenFree && { staysWhenFree: true }),
     contenders: askerNames(story.workload),
     ...(isSelfDriven(traits) && { work: true }),
-    ...(traits?.jobLock !== undefined && { lockPer: traits.isQueue ? 'job' : 'key' }),
+    ...(traits?.service && { witness: witnessOf(traits.service) }),
+    ...((traits?.jobLock !== undefined || traits?.service) && { lockPer: traits.isQueue ? 'job' : 'key' }),
     ...(traits?.jobLock === null && { unwatched: true }),
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),

@@ -18,6 +18,7 @@ import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { clusterRequirements } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
+import { openServiceRun } from '../service/service-run.ts';
 import { contenderEnvironment, type Deployment, withUsersServers } from '../testbed/deployment.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
 import { LinkedVariables, namesOnlyPorts } from '../testbed/linked-variables.ts';
@@ -129,7 +130,10 @@ export class Conductor implements Disposable {
 
     progress.doing('contenders connecting');
     using variables = plan.topology === 'other' ? new LinkedVariables(this.#options.environment, runtime.project) : undefined;
+    const serviceOptions = { story, history: this.#history, contenders, tap: bed.tap, logs: this.#options.folder.logs, signal };
+    using service = await openServiceRun(plan.lock.customLock, serviceOptions);
     await bed.assign({ ...this.#taskOn(cluster), variables });
+    const stage = await service?.stage();
     this.#options.onStarted();
     const [key = this.#lockName] = this.#keys;
     const observationsWritten = (): Promise<void> => observer.observationsWritten();
@@ -139,6 +143,7 @@ export class Conductor implements Disposable {
       cluster,
       contenders,
       tap: bed.tap,
+      stage,
       history: this.#history,
       clock,
       seed,
@@ -156,6 +161,7 @@ export class Conductor implements Disposable {
     const { jobDuration } = plan.lock.customLock?.traits ?? {};
     if (jobDuration !== undefined) await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
     jobObserver?.end();
+    service?.[Symbol.dispose]();
     await contenders.finish(STOP_LIMIT + longestHold(story));
     await observer.end();
     const tapLines = await bed.tap.close();
@@ -204,7 +210,8 @@ export class Conductor implements Disposable {
     processOptions: Pick<TestbedOptions, 'clockSteps' | 'mayEnd'>,
   ): Promise<Testbed> {
     const { plan, folder, deployment, environment, origin, signal } = this.#options;
-    const jobLock = plan.lock.customLock?.traits.jobLock;
+    const { jobLock, service } = plan.lock.customLock?.traits ?? {};
+    const pattern = jobLock ? patternOf(jobLock) : service?.locks?.pattern;
     return Testbed.open({
       ...processOptions,
       runtime,
@@ -212,7 +219,7 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: { exact: this.#keys, name: this.#lockName, patterns: jobLock ? [patternOf(jobLock)] : [] },
+        keys: { exact: this.#keys, name: this.#lockName, patterns: pattern === undefined ? [] : [pattern] },
         onLocalhost: plan.topology === 'other' && namesOnlyPorts(environment, this.#history.begin.nodes),
         onFailure: (error) => this.#failure.abort(error),
       },

@@ -19,8 +19,15 @@ const VERSION = 1;
 /** The user's compose file, copied into the run folder. */
 const COMPOSE_FILE = 'docker-compose.yml';
 
+const texts = z.array(z.string());
+const serviceOptions = z.object({ load: z.string(), key: z.string(), enter: texts, exit: texts }).partial();
+const service = z.object({
+  hasOwnWork: z.boolean(),
+  locks: z.object({ pattern: z.string(), releases: texts, busiestKey: z.string().optional() }).optional(),
+  log: z.object({ sample: texts, prefix: z.string(), suffix: z.string() }).optional(),
+});
 const source = z.union([
-  z.object({ kind: z.literal('program'), command: z.array(z.string()).min(1) }),
+  z.object({ kind: z.literal('program'), command: z.array(z.string()).min(1), service: serviceOptions.optional() }),
   z.object({ kind: z.literal('module'), file: z.string() }),
 ]);
 /** Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their `work`. */
@@ -54,6 +61,7 @@ const manners = z.object({
     })
     .nullish(),
   isQueue: z.literal(true).optional(),
+  service: service.optional(),
 });
 const customLockSchema = z.object({ source, on: z.enum(TOPOLOGY_KINDS), manners });
 

@@ -4,10 +4,10 @@ import { missedInWords, RECOVERY } from '../../history/recovery.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
+import type { ContenderControl } from '../faults/contender-control.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { unlessLate } from '../nemesis/unless-late.ts';
 import type { Watch } from '../nemesis/watch.ts';
-import type { Contenders } from '../testbed/contenders.ts';
 import type { LiveContention } from './live-contention.ts';
 
 /** Long enough for a program to be started again, and to ask for the lock. */
@@ -16,7 +16,7 @@ const CONTENTION_LIMIT: Millis = 10_000;
 export interface RecoveryOptions {
   readonly recovery: Story['recovery'];
   readonly begin: Begin;
-  readonly contenders: Contenders;
+  readonly contenders: Pick<ContenderControl, 'recover'>;
   readonly contention: LiveContention;
   readonly watch: Watch;
   readonly log: NemesisLog;

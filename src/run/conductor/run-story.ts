@@ -13,6 +13,7 @@ import { BypassDetector } from '../nemesis/bypass-detector.ts';
 import { InjectedFaults } from '../nemesis/injected-faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { NemesisLog } from '../nemesis/nemesis-log.ts';
+import type { Stage } from '../service/service-run.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { LiveContention } from './live-contention.ts';
 import { awaitRecovery } from './recovery.ts';
@@ -28,6 +29,8 @@ export interface StoryContext {
   readonly contenders: Contenders;
   readonly tap: TapControl;
   readonly history: RunHistory;
+  /** Replaces the key, the contenders and the history for the nemesis of a service. */
+  readonly stage: Stage | undefined;
   readonly clock: Clock;
   readonly seed: string;
   readonly signal: AbortSignal;
@@ -40,7 +43,7 @@ export interface StoryContext {
 }
 
 /** Resolves to the time at which the contenders began. @throws the error of a fault that could not be healed */
-export const runStory = async ({ history, seed, onBypass, ...context }: StoryContext): Promise<Nanos> => {
+export const runStory = async ({ history, stage, seed, onBypass, ...context }: StoryContext): Promise<Nanos> => {
   const { story, contenders, clock, signal, progress } = context;
   const { watch } = history;
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
@@ -54,17 +57,27 @@ export const runStory = async ({ history, seed, onBypass, ...context }: StoryCon
     log,
     injectedFaults,
     random: randomFrom(seed, 'nemesis'),
+    ...stage,
   });
   const contention = new LiveContention(history.begin.lockPer);
   watch.onEvent((event) => contention.observe(event));
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
-    await awaitRecovery({ recovery: story.recovery, begin: history.begin, contenders, contention, watch, log, signal });
+    await awaitRecovery({
+      recovery: story.recovery,
+      begin: history.begin,
+      contenders: stage?.contenders ?? contenders,
+      contention,
+      watch,
+      log,
+      signal,
+    });
   };
   using _ = new BypassDetector({ cluster: context.cluster, connections: () => contenders.connections(), injectedFaults, log, onBypass });
   await nemesis.prepare();
   const start = clock.now();
   contenders.go();
+  await stage?.go();
   let healed = false;
   try {
     const isComplete = await nemesis.run(start);

@@ -1,14 +1,17 @@
 /** Adapts a story to a custom lock: to its lease, its traits, and what a program can be made to do. */
+
 import { type CustomLock, hasHiddenLease, hasLease, isSelfDriven, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { holds } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
 import { DEFAULT_LIMIT, hasTrials, isLongWork, type Role, type Step, type Story } from '../../model/scenario.ts';
+import { isSteered } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { forJobs } from './for-jobs.ts';
+import { forService } from './for-service.ts';
 import { outlasting } from './hold-time.ts';
 import { withTurns } from './in-turn.ts';
 import { repeatsLoss, withRepeatedLoss } from './repeated-loss.ts';
@@ -39,7 +42,7 @@ export const forCustomLock = (original: Story, customLock: CustomLock, requested
     withLateReplies,
     untilNextHolder,
     (story, { scenario, traits }) => (repeatsLoss(scenario, traits) ? withRepeatedLoss(story) : story),
-    (story, { traits }) => (traits.jobDuration === undefined ? story : forJobs(story, traits.jobDuration)),
+    forSelfDriven,
     withinLease,
     afterFirstRenewal,
     withRefusals,
@@ -55,6 +58,11 @@ export const forCustomLock = (original: Story, customLock: CustomLock, requested
 /** Applies `--ttl` to a replayed story, which was adapted to its lock in the first run. */
 export const withRequestedLease = (story: Story, customLock: CustomLock, requested: Millis | undefined): Story =>
   requested === undefined ? story : withLease(story, leaseOf(story, customLock, requested));
+
+const forSelfDriven: Adapter = (story, { traits: { jobDuration, service } }) => {
+  if (jobDuration === undefined) return story;
+  return service && isSteered(service) ? forService(story, service, jobDuration) : forJobs(story, jobDuration);
+};
 
 /** Servers that count in seconds round down: a lease of one second would read as zero. */
 const LEAST_STEPS = 3;

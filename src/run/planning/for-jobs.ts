@@ -24,6 +24,13 @@ const withTimeToStart = (steps: readonly Step[], jobDuration: Millis): readonly 
   return [...steps, { name: 'end-of-work', when: { on: 'event', type: 'exit' }, atLatest: 2 * jobDuration, let: [] }];
 };
 
+/** Jobs take time, and a few grants prove as much as many. */
+export const recoveryOfJobs = ({ recovery, workload }: Story, jobDuration: Millis): Story['recovery'] => ({
+  ...recovery,
+  grants: Math.min(recovery.grants, 2 * workload.contenders),
+  within: recovery.within + 4 * jobDuration,
+});
+
 export const forJobs = (story: Story, jobDuration: Millis): Story => {
   const { roles: _, ...workload } = story.workload;
   const steps = withTimeToStart(story.steps, jobDuration).map(({ detain: _, ...step }, index): Step => {
@@ -31,8 +38,5 @@ export const forJobs = (story: Story, jobDuration: Millis): Story => {
     const when = triggerFor(step, hasHolder);
     return { ...step, when, limit: (step.limit ?? DEFAULT_LIMIT) + 2 * jobDuration * (when.on === 'event' ? (when.count ?? 1) : 1) };
   });
-  // Jobs take time, and a few grants prove as much as many.
-  const grants = Math.min(story.recovery.grants, 2 * workload.contenders);
-  const recovery = { ...story.recovery, grants, within: story.recovery.within + 4 * jobDuration };
-  return { ...story, workload, steps, recovery };
+  return { ...story, workload, steps, recovery: recoveryOfJobs(story, jobDuration) };
 };

@@ -16,6 +16,7 @@ import { clientsOf } from '../../servers/kinds.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { observeJob, unreadableWorkLog } from './observe-job.ts';
+import { actsAsService, LOAD_HINT, observeService } from './observe-service.ts';
 import {
   expires,
   hasExpired,
@@ -54,22 +55,41 @@ export interface ObservedLock {
 }
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
-export const observeLock = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> => {
+export const observeLock = (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> =>
+  observeSource(source, on, options).catch((error: unknown) => {
+    if (error instanceof ServiceFound && source.kind === 'program') return observeSource({ ...source, service: {} }, on, options);
+    throw error;
+  });
+
+/** The program takes locks without saying so. It is started again, as a service. */
+class ServiceFound extends Error {}
+
+const ownWorkOnExternalServers = (name: string): UsageError =>
+  new UsageError(`${name} has work of its own, so its keys are not known, and it cannot run on external servers`);
+
+const observeSource = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> => {
   const name = sourceInWords(source);
   const isConfined = options.confinedOn !== undefined;
+  const service = source.kind === 'program' ? source.service : undefined;
+  if (service && isConfined) throw ownWorkOnExternalServers(name);
   await using bed = await PreflightBed.open(options);
   try {
     await bed.prepare(source, on, WORKLOAD);
     const { contenders, servers } = bed;
+    if (service) {
+      const traits = await observeService({ bed, name, on, options: service, say: options.say });
+      await checkLinksAreUsed(bed, name, options.say);
+      return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
+    }
     const before = await servers.keys();
     await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     contenders.go();
-    const enter = await firstEnter(bed, name, options.say);
+    const enter = await firstEnter(bed, name, options.say, source.kind === 'program');
     await checkLinksAreUsed(bed, name, options.say);
     // A job queue names its jobs: `c1/job-7`.
     const isSelfDriven = processOf(enter.writer) !== enter.writer;
     if (isSelfDriven) {
-      if (isConfined) throw new UsageError(`${name} has work of its own, so its keys are not known, and it cannot run on external servers`);
+      if (isConfined) throw ownWorkOnExternalServers(name);
       const traits = await observeJob(bed, name, on, enter);
       return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
     }
@@ -206,11 +226,17 @@ const inspectSecondHold = async (
 };
 
 /** @throws UsageError or InfrastructureError that says why the copy did not get the lock */
-export const firstEnter = async (bed: PreflightBed, name: string, say: (line: string) => void): Promise<EventOf<'enter'>> => {
+export const firstEnter = async (
+  bed: PreflightBed,
+  name: string,
+  say: (line: string) => void,
+  mayBeService = false,
+): Promise<EventOf<'enter'>> => {
   let isReported = false;
   const check = async (): Promise<void> => {
     await checkConfined(bed, name);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
+    if (mayBeService && (await actsAsService(bed)) && !bed.events.some(isEnter)) throw new ServiceFound();
     const refusal = bed.events.find(isRefusal);
     if (isReported || !refusal || millis(bed.now - refusal.at) < SILENT_WAIT) return;
     isReported = true;
@@ -230,7 +256,7 @@ export const firstEnter = async (bed: PreflightBed, name: string, say: (line: st
   const lastLine = bed.lastLineOf(FIRST_COPY);
   throw new InfrastructureError(
     `${name} did not report that it has the lock. ${lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`}`,
-    { hint: 'Print `enter KEY` after each grant, and flush the output.' },
+    { hint: `Print \`enter KEY\` after each grant, and flush the output.${mayBeService ? ` ${LOAD_HINT}` : ''}` },
   );
 };
 

@@ -1,4 +1,5 @@
 /** Runs copies of a custom lock on a test bed without faults, and waits for what they report. */
+
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Source } from '../../model/custom-lock.ts';
@@ -6,6 +7,7 @@ import { pause } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
+import { serviceOutputOf } from '../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
 import { CONFINED } from '../../servers/kinds/redis/confined.ts';
@@ -193,6 +195,20 @@ export class PreflightBed implements AsyncDisposable {
     void this.contenders.restart(SECOND_COPY);
   }
 
+  get history(): LiveHistory {
+    return this.#history;
+  }
+
+  /** Has the logs of the copies. */
+  get folder(): string {
+    return this.#folder;
+  }
+
+  /** The file with the output of the first copy, if it is a service. */
+  get serviceOutput(): string {
+    return join(this.#folder, serviceOutputOf(FIRST_COPY));
+  }
+
   /** By the clock of the events. */
   get now(): Nanos {
     return clockFrom(this.#origin).now();
@@ -266,7 +282,11 @@ export class PreflightBed implements AsyncDisposable {
 
   /** The last line that the copy's program has printed, if any. */
   lastLineOf(copy: string): string | undefined {
-    return readFileSync(this.#logOf(copy), 'utf8').trimEnd().split('\n').at(-1) || undefined;
+    return this.linesOf(copy).at(-1) || undefined;
+  }
+
+  linesOf(copy: string): string[] {
+    return readFileSync(this.#logOf(copy), 'utf8').trimEnd().split('\n');
   }
 
   /** A line of the program's work log that could not be read. */

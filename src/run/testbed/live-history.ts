@@ -41,6 +41,12 @@ export class LiveHistory implements Disposable {
     return new HistoryWriter({ file: this.file, writer, incarnation: 1, clock: this.clock, before: () => void this.#work?.poll() });
   }
 
+  /** Takes the holds that other witnesses find. */
+  get workLog(): Pick<WorkLog, 'record'> {
+    if (!this.#work) throw new Error('this history has no work log');
+    return this.#work;
+  }
+
   /** A line of the work log that could not be read. */
   get unreadableLine(): string | undefined {
     return this.#work?.misread;

@@ -89,6 +89,7 @@ export class Testbed implements AsyncDisposable {
         name,
         incarnation,
         history: history.file,
+        logs: this.#options.logs,
         origin,
         servers: serversFor(name),
         ledger: this.cluster.ledger,

@@ -11,6 +11,8 @@ import { NewWork } from './new-work.ts';
 
 /** The run at the start of the fault. */
 interface Situation {
+  /** The story expects that no copy gets the lock. */
+  readonly isOutage: boolean;
   /** Enough servers are left to grant a lock. */
   readonly hasEnoughServers: boolean;
   /** Contenders whose programs have not been started. */
@@ -35,9 +37,10 @@ export class FaultOnWork {
   readonly #newWork = new NewWork();
   /** Keys whose last holder was hit, and left while the servers could have let another copy in. */
   readonly #leftKeys = new Set<string>();
-  #isTested = false;
+  #isTested: boolean;
 
-  constructor(fault: FaultSpan, { hasEnoughServers, unstarted, isUnwatched }: Situation) {
+  constructor(fault: FaultSpan, { isOutage, hasEnoughServers, unstarted, isUnwatched }: Situation) {
+    this.#isTested = isOutage;
     this.fault = fault;
     const { movesNodeClock, silencesNode, losesKeys } = effectsOf(fault.kind);
     this.#hitsOnce = movesNodeClock === true || (silencesNode !== undefined && !hasEnoughServers);
@@ -67,10 +70,20 @@ export class FaultOnWork {
     this.#isTested ||= this.#leftKeys.has(key);
   }
 
+  /** A server has answered another copy's request, sent at `at`, for the key of an open hold. */
+  askedDuring(hold: Hold, at: Nanos): void {
+    this.#isTested ||= at > this.fault.provedAt && this.#mayHaveHit(hold);
+  }
+
+  #mayHaveHit({ enterAt }: Hold): boolean {
+    const { provedAt, healedAt } = this.fault;
+    return enterAt < (this.#hitsOnce ? Math.min(provedAt, healedAt) : healedAt);
+  }
+
   closed(hold: Hold, hasEnoughServers: boolean): void {
     this.#leftKeys.delete(hold.key);
-    const { injectAt, provedAt, healedAt } = this.fault;
-    if (hold.endAt <= injectAt || hold.enterAt >= (this.#hitsOnce ? Math.min(provedAt, healedAt) : healedAt)) return;
+    const { injectAt, provedAt } = this.fault;
+    if (hold.endAt <= injectAt || !this.#mayHaveHit(hold)) return;
     if (this.#idle.includes(processOf(hold.contender))) this.#idle = [];
     // Only an `exit` proves that a program had worked until then.
     if (hold.end !== 'exit') return;

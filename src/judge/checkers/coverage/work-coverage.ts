@@ -15,6 +15,7 @@ import { Handovers } from './handovers.ts';
 import { LostJobLocks } from './lost-job-locks.ts';
 import { NewWork } from './new-work.ts';
 import { mustMeet, neverInjected } from './required-faults.ts';
+import { ServiceKeys } from './service-keys.ts';
 
 /** This many keys take some hundred MB of memory. Later keys do not count as new work. */
 const MOST_KEYS = 1_000_000;
@@ -32,11 +33,14 @@ export class WorkCoverage implements Checker {
   readonly #keys = new Set<string>();
   readonly #handovers = new Handovers();
   readonly #lostLocks: LostJobLocks;
+  readonly #serviceKeys: ServiceKeys | undefined;
+  #isTapFull = false;
   #holds = 0;
   #contended = 0;
 
   constructor(run: RunState) {
     this.#run = run;
+    this.#serviceKeys = run.begin.witness && new ServiceKeys(run);
     this.#lostLocks = new LostJobLocks(run);
   }
 
@@ -48,6 +52,14 @@ export class WorkCoverage implements Checker {
     },
     exit: (event) => this.#handovers.exited(event),
     observed: (event, line) => this.#lostLocks.observed(event, line),
+    request: (event) => this.#serviceKeys?.requested(event),
+    reply: (event) => {
+      const rival = this.#serviceKeys?.answered(event);
+      if (rival) for (const fault of this.#faults) fault.askedDuring(rival.hold, rival.at);
+    },
+    'tap-full': () => {
+      this.#isTapFull = true;
+    },
     fault: (event) => this.#fault(event),
     gate: ({ writer, state, at }) => {
       if (state === 'waiting') this.#unstarted.add(writer);
@@ -61,6 +73,7 @@ export class WorkCoverage implements Checker {
   }
 
   #opened(hold: Hold): void {
+    this.#serviceKeys?.opened(hold);
     const isNew = !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
     if (isNew) {
       this.#keys.add(hold.key);
@@ -73,6 +86,7 @@ export class WorkCoverage implements Checker {
 
   #closed(hold: Hold): void {
     this.#lostLocks.closed(hold);
+    this.#serviceKeys?.closed(hold);
     for (const fault of this.#faults) fault.closed(hold, this.#run.servers.enough);
     if (hold.end !== 'exit') return;
     this.#holds += 1;
@@ -84,10 +98,19 @@ export class WorkCoverage implements Checker {
     if (!fault || event.phase !== 'inject' || !mustMeet(this.#run.begin.coverage, event.step)) return;
     const { servers, begin } = this.#run;
     const isUnwatched = begin.unwatched === true;
-    this.#faults.push(new FaultOnWork(fault, { hasEnoughServers: servers.enough, unstarted: this.#unstarted, isUnwatched }));
+    this.#faults.push(
+      new FaultOnWork(fault, {
+        isOutage: begin.expectation.kind === 'unavailable',
+        hasEnoughServers: servers.enough,
+        unstarted: this.#unstarted,
+        isUnwatched,
+      }),
+    );
   }
 
   #missing(): string[] {
+    if (this.#isTapFull && this.#run.begin.witness === 'requests')
+      return ['The service sent more requests than a history records, so its later holds were not seen. Give it less work.'];
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
     const injected = this.#faults.map(({ fault }) => fault.step);
@@ -101,7 +124,7 @@ export class WorkCoverage implements Checker {
 
   /** Taking new work is no contention where each copy chooses its own keys. */
   get #contention(): number {
-    return Math.max(this.#handovers.contended, this.#run.begin.lockPer === 'key' ? 0 : this.#contended);
+    return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, this.#run.begin.lockPer === 'key' ? 0 : this.#contended);
   }
 
   #uncontendedInWords(): string {
@@ -114,7 +137,7 @@ export class WorkCoverage implements Checker {
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
-    const lost = this.#lostLocks.findings(before);
+    const lost = (this.#serviceKeys ?? this.#lostLocks).findings(before);
     const finding = (text: string): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true });
     const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing().map(finding)];
     const what = this.#run.begin.lockPer === 'key' ? 'holds that another copy waited for' : 'holds while another copy took new work';
@@ -130,6 +153,7 @@ export class WorkCoverage implements Checker {
         met: this.#faults.filter(({ met }) => met).length,
         injected: this.#faults.length,
         lostUnmet: lost.length,
+        ...this.#serviceKeys?.values,
       },
       findings,
     };

@@ -16,6 +16,7 @@ import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
 import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
 import { type HoldPair, type MorePairs, OverlapTracker } from './overlap-tracker.ts';
 import { OverrunExcuses } from './overrun-excuses.ts';
+import { isWitnessed } from './service-overlaps.ts';
 
 /** A moved wall clock is recorded at most this much later. */
 const CLOCK_CHECK_DELAY: Nanos = nanos(1_000);
@@ -99,6 +100,7 @@ export class MutualExclusion implements Checker {
 
   /** `crowd`: the holders of a semaphore that this pair stands for. */
   #judge(pair: HoldPair, crowd?: Crowd): void {
+    if (!isWitnessed(pair, this.#run)) return;
     const { inside, entering } = pair;
     const [earlier, later] = inGrantOrder(inside, entering, this.#freePeriods);
     const kind = this.#kindOf(pair);

@@ -11,6 +11,7 @@ import { type Nanos, nanos } from '../../../model/time.ts';
 import { serverFreezes } from '../hold-ups.ts';
 import type { FreePeriods } from './free-periods.ts';
 import { classOfSelfDriven, classOfUnseen } from './inferred-class.ts';
+import { classOfService } from './service-overlaps.ts';
 
 /** Two observations of one key may give expiry times that differ by this much. */
 const EXPIRY_TOLERANCE: Nanos = nanos(50);
@@ -54,7 +55,7 @@ const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => 
 export const CLASSIFIERS: Readonly<Record<Evidence, Classifier>> = {
   grants: classByGrants,
   unseen: classOfUnseen,
-  'self-driven': classOfSelfDriven,
+  'self-driven': (earlier, later, run) => (run.begin.witness ? classOfService : classOfSelfDriven)(earlier, later, run),
 };
 
 /**

@@ -1,4 +1,5 @@
 /** Decides whether an overrun is the test's or the machine's doing, and so proves nothing. docs/verdicts.md lists each excuse with its evidence and its end. */
+
 import type { Hold } from '../../../history/holds.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -8,6 +9,7 @@ import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 import { metFault } from '../hold-ups.ts';
 import type { FreePeriods } from './free-periods.ts';
+import { excuseOfService } from './service-overlaps.ts';
 
 /** Shorter pauses are not recorded. */
 const UNRECORDED: Nanos = nanos(50);
@@ -61,6 +63,7 @@ export class OverrunExcuses {
   of(earlier: Hold, later: Hold, length: Nanos): string | undefined {
     const overlong = this.#overlongFault(earlier, later.enterAt);
     if (overlong !== undefined) return overlong;
+    if (this.#run.begin.witness) return excuseOfService(earlier, later, this.#run);
     // A fault that held the holder up is what the scenario tests. The class of a self-driven program's overlap has ruled out its pauses.
     if (this.#run.lock.evidence === 'self-driven' || metFault(earlier, this.#run)) return undefined;
     if (earlier.lossReported && length < OUTPUT_DELAY) return `${earlier.contender} had just said that it had lost the lock`;

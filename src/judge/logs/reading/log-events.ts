@@ -293,7 +293,7 @@ interface RecordEvent {
   readonly time: string | undefined;
 }
 
-const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
+export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
   const type = lockChangeIn(record, roles) ?? (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
   if (!type || ((type === 'enter' || type === 'holds') && isRefused(record))) return undefined;
   const isKnown = record[ADDED.source] !== undefined && roles.key !== ADDED.asked.key;

@@ -5,8 +5,10 @@ import { type CustomLock, hasLease, isSelfDriven } from '../../../model/custom-l
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type FaultSpec, faultsOf, type LockFeature, type Step, type Story } from '../../../model/scenario.ts';
+import { isSteered } from '../../../model/service.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
 import { mayRenew } from '../for-custom-lock.ts';
+import { unfitForService, unfitForSteering } from '../for-service.ts';
 import { expectsOverrun, injects, isExtended, leasesAwaited } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
 
@@ -53,7 +55,7 @@ export const supportedByAskers: Rule = ({ story, lock }) => {
 export const suitableForCustomLock: Rule = ({ story, lock, topology, isReplay }) => {
   if (isReplay || !lock.customLock) return undefined;
   const customLock = { ...lock.customLock, on: topology };
-  const why = [missingFeature, unfitLease, unfitForJobs, unknownVotes, unfitForProgram]
+  const why = [missingFeature, unfitForService, unfitLease, unfitForJobs, unknownVotes, unfitForProgram]
     .map((check) => check(story, customLock))
     .find(Boolean);
   return why === undefined ? undefined : { why };
@@ -104,6 +106,8 @@ const unfitForJobs: Check = (story, { traits }) => {
   const { steps } = story;
   if (!isSelfDriven(traits)) return undefined;
   if (faultsOf(story).some(targetsVotes)) return 'must know which servers granted the lock, which this program does not record';
+  const { service } = traits;
+  if (service && isSteered(service)) return unfitForSteering(story, service);
   if (steps.some(({ when }) => when.on === 'key')) return 'waits for a key whose name it must know';
   if (steps.some(({ losesKey }) => losesKey))
     return 'must see that a key is lost, and this program does not record its keys on the servers';

@@ -1,0 +1,31 @@
+/** Reads what the command line says about a service. */
+import { UsageError } from '../../model/errors.ts';
+import { LISTEN, SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
+import { flagOf } from '../renamed-options.ts';
+import { anyServerOption, type RunFlags } from '../run-flags.ts';
+
+/** @returns undefined if nothing says that the program is a service. The preflight may still find that out. @throws UsageError */
+export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): ServiceOptions | undefined => {
+  const { load, key, env = {} } = flags;
+  const named = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
+  const listens = [...command, ...Object.values(env)].some((text) => text.includes(LISTEN));
+  const [first] = named;
+  if (command.length === 0 && first !== undefined)
+    throw new UsageError(`--${first} is for a service`, {
+      hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
+    });
+  if (command.length === 0 || (first === undefined && !listens)) return undefined;
+  const serverOption = anyServerOption(flags);
+  if (serverOption)
+    throw new UsageError(`a service cannot be tested as it is on the servers of ${flagOf(serverOption)}`, {
+      hint: 'Choose its servers with --on, or let it write its holds to REDLOCK_CHAOS_EVENTS.',
+    });
+  if (load?.trim() === '') throw new UsageError('--load: it names no command');
+  if (load?.includes(LISTEN) && !listens)
+    throw new UsageError(`--load uses ${LISTEN}, and the service does not get that port`, {
+      hint: `Pass it as an argument (--port ${LISTEN}), or as a variable (--env PORT=${LISTEN}).`,
+    });
+  if (key !== undefined && (key === '' || key.split('*').length > 2))
+    throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, { hint: "Such as --key 'order:*'." });
+  return Object.fromEntries(named.map((name) => [name, flags[name]]));
+};

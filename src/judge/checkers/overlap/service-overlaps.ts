@@ -1,0 +1,70 @@
+/** Judges overlaps of a service's holds. Their lines may be late, so times decide whether they overlapped, and the changes of the key decide why. */
+import { longestOf } from '../../../history/fault-spans.ts';
+import type { Hold } from '../../../history/holds.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { OverlapClass } from '../../../model/expectation.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
+import { processOf } from '../../../model/life.ts';
+import { duration } from '../../../model/phrases.ts';
+import type { Witness } from '../../../model/service.ts';
+import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { faultsHoldingUp } from '../hold-ups.ts';
+import { classOfUnseen } from './inferred-class.ts';
+import type { HoldPair } from './overlap-tracker.ts';
+
+/** A line may be logged this long after what it reports. */
+const TOLERANCES: Readonly<Record<Witness, Nanos>> = { log: nanos(50), requests: 0 };
+/** A change is dated when it is reported, so a lease ends up to this much earlier than it seems. */
+export const CHANGE_TOLERANCE: Nanos = nanos(100);
+/** Shorter pauses are not recorded. */
+const UNRECORDED: Nanos = nanos(50);
+
+/**
+ * Whether two holds that overlap in the file must be judged. A hold without a known end usually lacks only a release that could not be sent. It leaves a
+ * doubt where the test stopped its copy in order to see that end.
+ */
+export const isWitnessed = ({ inside, entering }: HoldPair, run: RunState): boolean => {
+  const { witness } = run.begin;
+  if (witness === undefined) return true;
+  if (inside.certainLine <= entering.enterLine) {
+    const stops = faultsHoldingUp(processOf(inside.contender), run).filter(({ kind }) => effectsOf(kind).stallsHolder);
+    return longestOf(stops, inside.enterAt, entering.enterAt) > 0;
+  }
+  return entering.enterAt + TOLERANCES[witness] < inside.certainAt && inside.enterAt + TOLERANCES[witness] < entering.certainAt;
+};
+
+/** The one of the two whose lease had ended when both were inside. */
+const overrunOf = (holds: readonly Hold[], { leases }: RunState): Hold | undefined => {
+  const from = Math.max(...holds.map(({ enterAt }) => enterAt));
+  return holds.find((hold) => {
+    const lease = leases.of(hold);
+    return lease !== undefined && lease.end - CHANGE_TOLERANCE <= from && (lease.removal?.at ?? lease.end) + CHANGE_TOLERANCE >= lease.end;
+  });
+};
+
+export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
+  const leases = [earlier, later].flatMap((hold) => run.leases.of(hold) ?? []);
+  if (leases.length === 0) return classOfUnseen(earlier, later, run);
+  if (overrunOf([earlier, later], run)) return 'overrun';
+  const isStolen = leases.some(({ copy, removal }) => removal?.by !== undefined && removal.by !== copy && removal.at <= later.enterAt);
+  return isStolen ? 'chained' : 'split-brain';
+};
+
+/** Why a hold's time past the end of its lease is not the service's doing: the test detained its copy, or the machine did not run it. */
+export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefined => {
+  const lease = run.leases.of(hold);
+  if (!lease) return undefined;
+  const copy = processOf(hold.contender);
+  const idle = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
+  const hasMissedRenewal = (lease.isRenewed || run.lock.renews) && idle > (run.lock.lease ?? 0) / 3;
+  const isEnough = idle > 0 && (idle + UNRECORDED >= hold.certainAt - lease.end || hasMissedRenewal);
+  return isEnough ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow` : undefined;
+};
+
+/** Why an overrun does not count; undefined if it counts. A fault that held the holder up is what the scenario tests. */
+export const excuseOfService = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
+  const late = overrunOf([earlier, later], run);
+  const since = late && run.leases.of(late)?.grantedAt;
+  if (!late || since === undefined) return undefined;
+  return longestOf(faultsHoldingUp(processOf(late.contender), run), since, late.certainAt) > 0 ? undefined : pauseBehindOverrun(late, run);
+};

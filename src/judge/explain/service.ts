@@ -1,0 +1,57 @@
+/** Explains a run of a service, and says what its witness proves. */
+
+import type { Hold } from '../../history/holds.ts';
+import type { Begin } from '../../model/event.ts';
+import { duration, plural, span } from '../../model/phrases.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { Overlap } from '../checkers/hold-findings.ts';
+import { CHANGE_TOLERANCE } from '../checkers/overlap/service-overlaps.ts';
+import type { Narrator } from './narrator.ts';
+import { faultsBefore } from './self-driven.ts';
+
+/** What became of the hold's key before `moment`, if the server reported that. */
+const lossOf = (hold: Hold, moment: Nanos, narrator: Narrator): string | undefined => {
+  const lease = narrator.facts.run.leases.of(hold);
+  if (!lease) return undefined;
+  const { removal, end, copy } = lease;
+  if (removal?.by !== undefined && removal.at <= moment)
+    return `${removal.by === copy ? 'its own copy' : removal.by} removed the key ${narrator.at(removal.at)}`;
+  if (removal && removal.at + CHANGE_TOLERANCE < end && removal.at <= moment)
+    return `the server dropped the key ${narrator.at(removal.at)}`;
+  return end - CHANGE_TOLERANCE <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
+};
+
+export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
+  const { begin, leases } = narrator.facts.run;
+  const grantedAt = (hold: Hold): Nanos => leases.of(hold)?.grantedAt ?? hold.enterAt;
+  const [earlier, later] = grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
+  const isLate = earlier.enterAt - grantedAt(earlier) > CHANGE_TOLERANCE;
+  const loss = lossOf(earlier, later.enterAt, narrator);
+  const start = `${earlier.contender} got ${earlier.key} ${narrator.at(isLate ? grantedAt(earlier) : earlier.enterAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
+  const faults = faultsBefore(entering.enterAt, narrator);
+  if (begin.witness === 'log')
+    return [
+      start,
+      faults,
+      `By their logs, ${later.contender} entered ${narrator.at(later.enterAt)}, and ${earlier.contender} was at work from ${narrator.time(earlier.enterAt)} to ${narrator.time(earlier.certainAt)}.`,
+    ];
+  return [
+    start,
+    faults,
+    `${later.contender} was granted it ${narrator.at(later.enterAt)}, and ${earlier.contender} sent its release ${span(later.enterAt, earlier.certainAt)} later.`,
+    `The requests prove that ${earlier.contender} lost its lock before it released it. They do not show whether it was still at work.`,
+  ];
+};
+
+/** `value`: a figure of the check `coverage`. */
+export const describeServicePass = (holds: number, value: (name: string) => number, { witness, ttl }: Begin): string[] => {
+  const [keys, contendedKeys, longest] = [value('keys'), value('contendedKeys'), value('longestHoldMillis')];
+  const seen = witness === 'log' ? 'its log never has two of one key at once' : 'no key was granted again before its holder released it';
+  return [
+    `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${seen}.`,
+    ...(contendedKeys > 0
+      ? [`Copies competed for ${contendedKeys === keys ? (keys === 1 ? 'it' : 'all of them') : `${contendedKeys} of these keys`}.`]
+      : []),
+    ...(longest > 0 && ttl !== undefined ? [`The longest hold took ${duration(longest)} of its lease of ${duration(ttl)}.`] : []),
+  ];
+};

@@ -1,0 +1,117 @@
+/** Runs one copy of a service, and sends it the requests of `--load`. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { pause } from '../../model/deadline.ts';
+import { LISTEN } from '../../model/service.ts';
+import type { Millis } from '../../model/time.ts';
+import { EndedError } from './driver.ts';
+
+const LISTEN_INTERVAL: Millis = 25;
+/** Below the ports that the system hands out, so that no connection takes the port before the service has started. */
+const [FIRST_PORT, PORTS] = [20_000, 12_000];
+const QUOTED_BYTES = 2_000;
+
+export interface ServiceProcessOptions {
+  readonly command: readonly string[];
+  readonly load: string | undefined;
+  readonly environment: Readonly<Record<string, string>>;
+  /** The service writes to this file itself. Lines in a pipe would stay unread while its contender is stopped. */
+  readonly output: string;
+}
+
+const isFree = async (port: number): Promise<boolean> => {
+  const server = createServer().listen(port);
+  const isBound = await once(server, 'listening').then(Boolean, () => false);
+  await new Promise((closed) => server.close(closed));
+  return isBound;
+};
+
+/** Copies that start together begin their search at different ports. */
+const freePort = async (): Promise<number> => {
+  for (let tried = 0; tried < PORTS; tried += 1) {
+    const port = FIRST_PORT + ((process.pid + tried * 101) % PORTS);
+    if (await isFree(port)) return port;
+  }
+  throw new Error(`no port is free for ${LISTEN}`);
+};
+
+const accepts = async (port: number, host: string): Promise<boolean> => {
+  const socket = connect(port, host);
+  const isConnected = await once(socket, 'connect').then(Boolean, () => false);
+  socket.destroy();
+  return isConnected;
+};
+
+const lastLineIn = (text: string): string | undefined => text.trimEnd().split('\n').at(-1)?.trim().slice(0, 300) || undefined;
+
+export class ServiceProcess implements AsyncDisposable {
+  readonly #options: ServiceProcessOptions;
+  readonly #port: number | undefined;
+  readonly #output: number;
+  readonly #child: ChildProcess;
+  #load: ChildProcess | undefined;
+  /** Rejects when the service ends. */
+  readonly ended: Promise<never>;
+
+  private constructor(options: ServiceProcessOptions, port: number | undefined) {
+    this.#options = options;
+    this.#port = port;
+    this.#output = openSync(options.output, 'a+');
+    const [program = '', ...words] = options.command;
+    // Standard input stays open: some services end with it.
+    this.#child = spawn(program, words, { env: options.environment, stdio: ['pipe', this.#output, this.#output] });
+    this.ended = once(this.#child, 'exit').then(
+      ([code, signal]) => this.#throwEnded(signal === null ? `it ended with code ${code}` : `it was ended by ${signal}`),
+      (error: Error) => this.#throwEnded(`it could not be started: ${error.message}`),
+    );
+    this.ended.catch(() => {});
+  }
+
+  static async start({ command, load, environment, output }: ServiceProcessOptions): Promise<ServiceProcess> {
+    const listens = [...command, ...Object.values(environment)].some((text) => text.includes(LISTEN));
+    const port = listens ? await freePort() : undefined;
+    const filled = (text: string): string => text.replaceAll(LISTEN, String(port));
+    const variables = Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, filled(value)]));
+    return new ServiceProcess({ command: command.map(filled), load: load && filled(load), environment: variables, output }, port);
+  }
+
+  #throwEnded(how: string): never {
+    const tail = Buffer.alloc(QUOTED_BYTES);
+    const length = readSync(this.#output, tail, 0, QUOTED_BYTES, Math.max(0, fstatSync(this.#output).size - QUOTED_BYTES));
+    const lastLine = lastLineIn(tail.toString('utf8', 0, length));
+    throw new EndedError(`${how}; ${lastLine === undefined ? 'it printed nothing' : `its last line: ${lastLine}`}`, false);
+  }
+
+  /** Resolves when the service accepts connections on its port, or at once if it has none or gets no load. */
+  async listening(signal: AbortSignal): Promise<void> {
+    const port = this.#port;
+    if (port === undefined || this.#options.load === undefined) return;
+    while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) await pause(LISTEN_INTERVAL, signal);
+  }
+
+  /** Runs `--load` once. @returns its exit code and its last line, in words */
+  async load(): Promise<string | undefined> {
+    const { load, environment } = this.#options;
+    if (load === undefined) return undefined;
+    const child = spawn('/bin/sh', ['-c', load], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
+    this.#load = child;
+    let printed = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk: Buffer) => {
+        printed = `${printed}${chunk}`.slice(-QUOTED_BYTES);
+      });
+    const [code, signal] = await once(child, 'close');
+    const lastLine = lastLineIn(printed);
+    return `--load ended with ${signal ?? `code ${code}`}${lastLine === undefined ? '' : `, and printed: ${lastLine}`}`;
+  }
+
+  /** No SIGTERM: a graceful shutdown would cut holds short, and the test is over. Other processes end with the contender's group. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#load?.kill('SIGKILL');
+    this.#child.kill('SIGKILL');
+    await this.ended.catch(() => {});
+    closeSync(this.#output);
+  }
+}

@@ -1,0 +1,112 @@
+/** Finds holds in the tap's lines alone: from the reply that grants a key to the request with which its owner releases it. */
+import { RecentMap } from '../../history/recent-map.ts';
+import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import { matchesPattern, namesKey, type ServiceLocks } from '../../model/service.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import type { ServiceHold, ServiceHolds } from './service-holds.ts';
+
+/** A change is written within this many requests of its reply. */
+const REQUESTS_REMEMBERED = 5_000;
+const RELEASES_REMEMBERED = 200;
+/** A release this soon after an attempt belongs to that attempt. */
+const CLEAN_UP: Nanos = nanos(20);
+
+/** A key that a server has created for a copy. */
+interface Vote {
+  readonly copy: string;
+  readonly key: string;
+  readonly value: string | undefined;
+  readonly request: number;
+  readonly end: Nanos;
+}
+
+export const isRelease = ({ releases }: ServiceLocks, { shape, text }: EventOf<'request'>, key: string): boolean =>
+  releases.includes(shape) && namesKey(text, key);
+
+export class RequestWitness {
+  readonly #locks: ServiceLocks;
+  readonly #quorum: number;
+  readonly #holds: ServiceHolds;
+  /** When the reply to each request was delivered. */
+  readonly #replies = new RecentMap<number, Nanos>(REQUESTS_REMEMBERED);
+  /** Votes whose reply has not been delivered, by request. */
+  readonly #unanswered = new RecentMap<number, Vote>(REQUESTS_REMEMBERED);
+  /** The number of delivered votes, by copy, key and value. */
+  readonly #votes = new RecentMap<string, number>(REQUESTS_REMEMBERED);
+  /** Releases that found no hold. The change that granted their key may be written after them. */
+  readonly #earlyReleases: EventOf<'request'>[] = [];
+  /** Holds during which a connection of their copy closed, so that their release may have failed unseen. */
+  readonly #interrupted = new WeakSet<ServiceHold>();
+  /** When the copy last asked for the key of such a hold again. */
+  readonly #askedAgainAt = new WeakMap<ServiceHold, Nanos>();
+  /** Some locks send a release after each failed attempt. */
+  #releasesAfterFailure = false;
+
+  /** `quorum`: how many servers must grant a key. */
+  constructor(locks: ServiceLocks, quorum: number, holds: ServiceHolds) {
+    this.#locks = locks;
+    this.#quorum = quorum;
+    this.#holds = holds;
+  }
+
+  /** Call with every line of the history. */
+  see(event: HistoryEvent): void {
+    if (event.type === 'change') this.#changed(event);
+    else if (event.type === 'request' && this.#locks.releases.includes(event.shape)) this.#released(event);
+    else if (event.type === 'request') this.#asked(event);
+    else if (event.type === 'connection' && event.state === 'closed')
+      for (const hold of this.#holds.of(event.by)) this.#interrupted.add(hold);
+    else if (event.type === 'reply' && event.request !== undefined && !event.error) {
+      this.#replies.set(event.request, event.at);
+      const vote = this.#unanswered.get(event.request);
+      if (vote) this.#delivered(vote, event.at);
+    }
+  }
+
+  #changed({ what, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
+    if (by === undefined || request === undefined || replicated || !matchesPattern(this.#locks.pattern, key)) return;
+    const isTakeover = what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
+    const vote = this.#unanswered.get(request);
+    const end = ttl === undefined ? Number.POSITIVE_INFINITY : at + nanos(ttl);
+    // A script may create the key, and then give it a lease.
+    if (what === 'renewed' && vote) this.#unanswered.set(request, { ...vote, end });
+    if (what !== 'created' && !isTakeover) return;
+    const answeredAt = this.#replies.get(request);
+    if (answeredAt === undefined) this.#unanswered.set(request, { copy: by, key, value, request, end });
+    else this.#delivered({ copy: by, key, value, request, end }, answeredAt);
+  }
+
+  #delivered({ copy, key, value, request, end }: Vote, at: Nanos): void {
+    this.#unanswered.delete(request);
+    // A careful lock rejects a grant that comes after its lease. The requests do not show whether this one does.
+    if (at >= end || !this.#hasQuorum(`${copy} ${key} ${value}`)) return;
+    // The next release could be that of either hold.
+    for (const hold of this.#holds.of(copy)) if (hold.key === key) this.#holds.abandon(hold);
+    this.#holds.enter(copy, key, undefined, at);
+    const release = this.#earlyReleases.find((one) => one.by === copy && one.id > request && namesKey(one.text, key));
+    if (release) this.#released(release);
+  }
+
+  #hasQuorum(grant: string): boolean {
+    if (this.#quorum === 1) return true;
+    const votes = (this.#votes.get(grant) ?? 0) + 1;
+    this.#votes.set(grant, votes);
+    return votes === this.#quorum;
+  }
+
+  #asked({ by, text, at }: EventOf<'request'>): void {
+    for (const hold of this.#holds.of(by)) if (this.#interrupted.has(hold) && namesKey(text, hold.key)) this.#askedAgainAt.set(hold, at);
+  }
+
+  #released(request: EventOf<'request'>): void {
+    const hold = this.#holds.of(request.by).find(({ key }) => namesKey(request.text, key));
+    if (!hold) {
+      this.#releasesAfterFailure ||= this.#earlyReleases.length > 0;
+      if (this.#earlyReleases.push(request) > RELEASES_REMEMBERED) this.#earlyReleases.shift();
+      return;
+    }
+    const askedAt = this.#askedAgainAt.get(hold);
+    if (askedAt !== undefined && (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP)) this.#holds.abandon(hold);
+    else this.#holds.exit(hold, request.at);
+  }
+}

@@ -1,0 +1,76 @@
+/** What a run of a service has beside its test bed: the witness of its holds, and the steering of its copies. */
+import { grantsNeeded } from '../../history/quorum.ts';
+import type { CustomLock } from '../../model/custom-lock.ts';
+import type { Begin } from '../../model/event.ts';
+import type { Story } from '../../model/scenario.ts';
+import { isSteered } from '../../model/service.ts';
+import type { TapControl } from '../../model/trap.ts';
+import type { ContenderControl } from '../faults/contender-control.ts';
+import type { Watch } from '../nemesis/watch.ts';
+import type { LiveHistory } from '../testbed/live-history.ts';
+import { Steering } from './steering.ts';
+import { openWitness } from './witnesses.ts';
+
+/** The lock and its contenders, as the nemesis is to see them. */
+export interface Stage {
+  readonly key: string;
+  readonly contenders: ContenderControl;
+  readonly watch: Watch;
+  /** Call it when the contenders begin. */
+  go(): Promise<void>;
+}
+
+export interface ServiceRun extends Disposable {
+  /** Resolves when every copy is ready. Undefined if the service is not steered. */
+  stage(): Promise<Stage | undefined>;
+}
+
+interface ServiceRunOptions {
+  readonly story: Story;
+  readonly history: LiveHistory & { readonly begin: Begin };
+  readonly contenders: ContenderControl;
+  readonly tap: TapControl;
+  /** The folder of the copies' output. */
+  readonly logs: string;
+  readonly signal: AbortSignal;
+}
+
+/** Call it before the copies start. @returns undefined if the lock is no service */
+export const openServiceRun = async (
+  customLock: CustomLock | undefined,
+  { story, history, contenders, tap, logs, signal }: ServiceRunOptions,
+): Promise<ServiceRun | undefined> => {
+  const { service, jobDuration: usualHold = 0 } = customLock?.traits ?? {};
+  if (!service || customLock?.source.kind !== 'program') return undefined;
+  const { begin } = history;
+  const { locks, hasOwnWork } = service;
+  const options = customLock.source.service ?? {};
+  const witness = await openWitness({ service, options, history, copies: begin.contenders, logs, quorum: grantsNeeded(begin) });
+  const steering =
+    locks && isSteered(service) ? new Steering({ locks, usualHold, begin, history, witness, contenders, signal }) : undefined;
+  const close = (): void => {
+    steering?.[Symbol.dispose]();
+    witness[Symbol.dispose]();
+  };
+  if (hasOwnWork)
+    await steering?.holdFirstRequests(tap).catch((error: unknown) => {
+      close();
+      throw error;
+    });
+  return {
+    async stage() {
+      if (!steering) return undefined;
+      const firstKey = await steering.firstRequests();
+      // A story that waits for a key while replies are held back needs the one that is certainly asked for.
+      const needsFirstKey = options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
+      if (firstKey !== undefined && needsFirstKey) steering.key = firstKey;
+      return {
+        key: steering.key,
+        contenders: steering.contenders,
+        watch: steering.watch,
+        go: () => steering.go(story.workload.waiting ?? []),
+      };
+    },
+    [Symbol.dispose]: close,
+  };
+};
