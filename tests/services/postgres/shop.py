@@ -1,0 +1,21 @@
+"""A Flask shop with PostgreSQL's advisory locks. With MISTAKE=1 it takes a lock of the transaction, and autocommit ends that at once."""
+import logging
+import os
+import time
+
+import psycopg
+from flask import Flask
+
+logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s [%(threadName)s] %(message)s")
+app = Flask(__name__)
+
+
+@app.post("/orders/<int:order_id>/ship")
+def ship(order_id):
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
+        function = "pg_advisory_xact_lock" if os.environ.get("MISTAKE") else "pg_advisory_lock"
+        connection.execute(f"select {function}(%s)", [order_id])
+        app.logger.info("acquired lock order:%s", order_id)
+        time.sleep(0.4)
+        app.logger.info("releasing lock order:%s", order_id)
+    return {"shipped": order_id}
