@@ -2,7 +2,7 @@
 import { grantsNeeded } from '../../history/quorum.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import type { Begin } from '../../model/event.ts';
-import type { Story } from '../../model/scenario.ts';
+import { hasTrials, type Story } from '../../model/scenario.ts';
 import { isSteered } from '../../model/service.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
@@ -67,7 +67,8 @@ export const openServiceRun = async (
       return {
         key: steering.key,
         contenders: steering.contenders,
-        watch: steering.watch,
+        // A trial traps a request for any key.
+        watch: hasTrials(story) ? history.watch : steering.watch,
         go: () => steering.go(story.workload.waiting ?? []),
       };
     },
