@@ -1,4 +1,4 @@
-/** A shrunk find of each cause, as `hunt` or `shrink` wrote it. The command in its head shows that cause again. */
+/** A shrunk find of each cause that is no breach of a duty, as `hunt` or `shrink` wrote it. The command in its head shows that cause again. */
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ const FOLDER = new URL('.', import.meta.url).pathname;
 /** A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a second is not. */
 const [HITS, ALLOWED_MISSES] = [3, 1];
 
-it.concurrent.each(CAUSES.map(({ name }) => name))('%s', async (cause) => {
+it.concurrent.each(CAUSES.filter(({ breach }) => !breach).map(({ name }) => name))('%s', async (cause) => {
   const [, written = ''] = /^# npx redlock-chaos (.+)$/m.exec(readFileSync(join(FOLDER, `${cause}.yaml`), 'utf8')) ?? [];
   const words = written.split(' ').map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
   const misses: string[] = [];

@@ -1,4 +1,4 @@
-/** `redlock-chaos merge`: one report of the parts that `run --shard` has made on several machines. */
+/** `redlock-chaos merge`: one report of the parts that `run --shard` or `hunt --shard` has made on several machines. */
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
@@ -6,11 +6,13 @@ import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { mergeParts } from '../../report/outcome/merge-parts.ts';
 import { type BaselineFlags, openBaseline } from '../baseline/known-outcomes.ts';
+import { isHuntPart, mergeHunts } from '../hunt/merge-hunts.ts';
 import { offering, repeated } from '../options.ts';
 import { clearReportFiles, REPORT, REPORT_NAMES, requestedReports, writeJobSummary, writeReports } from '../output/asked-reports.ts';
 import { say } from '../output/output.ts';
+import { terminalOptions } from '../output/terminal.ts';
 import { limitsIn, unmeasuredLimits } from '../run/unmeasured-limits.ts';
-import { findParts } from '../stored-runs/find-parts.ts';
+import { findDocuments, findParts } from '../stored-runs/find-parts.ts';
 
 interface MergeFlags extends BaselineFlags {
   readonly report?: readonly string[];
@@ -21,6 +23,14 @@ export const merge = async (paths: readonly string[], flags: MergeFlags, scenari
   const reports = await requestedReports(flags.report ?? ['terminal']);
   const baseline = openBaseline(flags, scenarios, clockFrom(newOrigin()));
   const { parts, ...found } = await findParts(paths);
+  const hunts = parts.length === 0 ? findDocuments(paths, isHuntPart) : undefined;
+  if (hunts?.size) {
+    if (flags.report || flags.baseline !== undefined)
+      throw new UsageError('--report and --baseline are for parts of `run`, and these are of a hunt');
+    const { text, exitCode } = mergeHunts(hunts, terminalOptions());
+    process.stdout.write(text);
+    return exitCode;
+  }
   if (parts.length === 0)
     throw new UsageError(found.troubles[0] ?? `${paths.join(', ')}: no part is there`, {
       hint: 'Each machine writes its own: run --shard 1/4 --report json=part-1.json.',
@@ -48,8 +58,8 @@ export const merge = async (paths: readonly string[], flags: MergeFlags, scenari
 export const addMergeCommand = (program: Command, scenarios: readonly Scenario[]): void => {
   program
     .command('merge')
-    .description('Put the parts of `run --shard` together: one report and one exit code, as if it had been one command')
-    .argument('<parts...>', 'what each part wrote with --report json=FILE, or folders with such files')
+    .description('Put the parts of `run --shard` or `hunt --shard` together: one report and one exit code, as if it had been one command')
+    .argument('<parts...>', 'what each part wrote with --report json=FILE (of a hunt: --json), or folders with such files')
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated))
     .option('--baseline <file>', 'the baseline that the parts were run with; reports entries that are no longer needed')
     .option('--update-baseline', 'accept the results, and write them to that file')

@@ -11,8 +11,8 @@ import { wrap } from '../../report/text/wrap.ts';
 import { findingOf, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import type { NearestCall } from '../../run/hunt/nearest-call.ts';
-import type { SweepProgress } from '../../run/hunt/sweep/sweep.ts';
-import type { SweepTally, Tally } from '../../run/hunt/tally.ts';
+import type { SweepProgress, SweepStage } from '../../run/hunt/sweep/sweep.ts';
+import type { Tally } from '../../run/hunt/tally.ts';
 
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
@@ -78,9 +78,14 @@ export interface HuntSummary {
   readonly finds: readonly WrittenFind[];
 }
 
-/** `All 132 single faults at all 11 requests were tried.` */
-export const sweepInWords = ({ requests, single, further }: Pick<SweepTally, 'requests' | 'single' | 'further'>): string => {
-  const share = ({ tried, trials }: SweepTally['single']): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
+interface Share {
+  readonly trials: number;
+  readonly tried: number;
+}
+
+/** `The sweep tried all 132 single faults at all 11 requests.` */
+export const sweepInWords = ({ requests, single, further }: { readonly requests: number } & Record<SweepStage, Share>): string => {
+  const share = ({ tried, trials }: Share): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
   const where = `${single.tried === single.trials && requests > 1 ? 'all ' : ''}${plural(requests, 'request')}`;
   const more = further.trials > 0 ? `, and ${share(further)} pairs of faults, long waits and faults of servers` : '';
   return `The sweep tried ${share(single)} single faults at ${where}${more}.`;

@@ -15,7 +15,7 @@ const interrupted = async (command: RunningCommand, words: string) => {
 };
 
 it('hands back what it has found on Ctrl-C, and `shrink` finishes it', async () => {
-  using hunt = new RunningCommand(['hunt', '--lock', 'single-same-token', '--seed', 'a', ...LOCAL]);
+  using hunt = new RunningCommand(['hunt', '--lock', 'single-same-token', '--seed', 'a', '--only', 'drawn', ...LOCAL]);
   const { finds } = await interrupted(hunt, 'fencing: shrinking');
   expect(finds).toMatchObject([{ cause: 'fencing', shrunk: false }]);
   expect(hunt.runs).toEqual([join(hunt.folder, finds[0].folder)]);
@@ -35,7 +35,7 @@ it('hands back what it has found on Ctrl-C, and `shrink` finishes it', async () 
 
 it('takes its lock from the configuration, and resumes with its seed and figures', async () => {
   const configuration = { 'redlock-chaos.yaml': 'lock: single\n' };
-  using first = new RunningCommand(['hunt', '--seed', 'b', ...LOCAL], {}, configuration);
+  using first = new RunningCommand(['hunt', '--seed', 'b', '--only', 'drawn', ...LOCAL], {}, configuration);
   const { runs } = await interrupted(first, ': 1 run');
   const state = readFileSync(join(first.folder, '.redlock-chaos', 'hunt.json'), 'utf8');
   const restored = ['sh', '-c', 'mkdir .redlock-chaos && mv hunt.json .redlock-chaos && exec "$@"', 'sh'];

@@ -38,14 +38,33 @@ const partIn = async (file: string, wasNamed: boolean): Promise<Part | undefined
   return shard && { ...document, shard, file };
 };
 
-export const findParts = async (paths: readonly string[]): Promise<FoundParts> => {
+const treeOf = (paths: readonly string[]): Tree => {
   const tree: Tree = { files: [], runs: new Map() };
-  const parts: Part[] = [];
-  const troubles: string[] = [];
   for (const path of paths) {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) search(path, tree);
     else tree.files.push(path);
   }
+  return tree;
+};
+
+/** The readable JSON documents of one sort, by their files. */
+export const findDocuments = (paths: readonly string[], isWanted: (document: unknown) => boolean): Map<string, unknown> => {
+  const documents = new Map<string, unknown>();
+  for (const file of treeOf(paths).files) {
+    try {
+      const document = readJson(file);
+      if (isWanted(document)) documents.set(file, document);
+    } catch (error) {
+      if (!(error instanceof RedlockChaosError)) throw error;
+    }
+  }
+  return documents;
+};
+
+export const findParts = async (paths: readonly string[]): Promise<FoundParts> => {
+  const tree = treeOf(paths);
+  const parts: Part[] = [];
+  const troubles: string[] = [];
   for (const file of new Set(tree.files)) {
     const wasNamed = paths.includes(file);
     try {

@@ -18,7 +18,7 @@ const lastTurn = (entry: Entry, before: Nanos, evidence: Evidence): Turn | undef
 const endOf = (turn: Turn | undefined, before: Nanos, evidence: Evidence): Accusation['proof'] => {
   if (!turn) return [];
   const last = evidence.lockExchanges(turn.process, turn.from, Math.min(turn.to, before)).findLast(({ changes }) => changes.length === 0);
-  return [...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0) ? [exchangeLine(last)] : []), ...endLine(turn)];
+  return [...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0) ? [exchangeLine(last)] : []), ...endLine(turn, before)];
 };
 
 const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined => {
@@ -65,8 +65,8 @@ const blocking = (stall: Stall, evidence: Evidence): Accusation | undefined => {
     key,
     proof: [
       changeLine(created, hasNoEnd ? 'without an expiry' : undefined),
-      ...endOf(turn, to, evidence),
-      ...askLine(waiter).map((line) => ({ ...line, outcome: `and waits for ${span(line.at, to)}` })),
+      ...endOf(turn, from, evidence),
+      ...askLine(waiter).map((line) => ({ ...line, outcome: `waits for ${span(line.at, to)}` })),
     ],
   };
   const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while nobody held the lock and no fault was on.`;

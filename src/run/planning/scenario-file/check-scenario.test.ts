@@ -125,8 +125,8 @@ describe('a scenario file', () => {
     [withStep({ when: { on: 'event', type: 'entered' } }), 'stories.single.steps.0.when.type: "entered": not known. Did you mean enter?'],
     [withStep({ when: { on: 'evnt' } }), 'stories.single.steps.0.when.on: "evnt": not known. Did you mean event?'],
     [withStep({ for: 'tll' }), 'stories.single.steps.0.for: "tll": not known. Did you mean ttl?'],
-    [withStep({ heal: [] }), 'stories.single.steps.0: a step does one thing: inject, await, heal, let or keep'],
-    [withStep({ inject: undefined }), 'stories.single.steps.0: a step does one thing: inject, await, heal, let or keep'],
+    [withStep({ heal: [] }), 'stories.single.steps.0: a step does one thing: inject, await, heal, let, keep or trial'],
+    [withStep({ inject: undefined }), 'stories.single.steps.0: a step does one thing: inject, await, heal, let, keep or trial'],
     [
       withStep({ when: { on: 'previous' }, landsWithin: 500 }),
       'stories.single.steps.0: landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',

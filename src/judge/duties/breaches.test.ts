@@ -1,0 +1,201 @@
+/** Each duty, with a history that breaks it and the nearest ones that do not. */
+import { describe, expect, it } from 'vitest';
+import { nanos } from '../../model/time.ts';
+import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
+
+type Case = readonly [what: string, talk: () => Talk, breach?: string];
+
+const judge = (cases: readonly Case[]) =>
+  it.each(cases.map(([what, talk, breach]) => ({ what, talk, breach })))('$what', ({ talk, breach }) => {
+    expect(talk().breaches).toEqual(breach ? [breach] : []);
+  });
+
+const EXPIRED = { what: 'expired' } as const;
+const THREE = ['redis-1', 'redis-2', 'redis-3'];
+const redlock = () => new Talk({ topology: 'independent', nodes: THREE });
+const onEach = (talk: Talk, nodes: readonly string[], ...request: Parameters<Talk['send']>) => {
+  for (const node of nodes) talk.send(request[0], request[1], request[2], request[3], { node });
+  return talk;
+};
+const heldOnThree = () => onEach(redlock().ask('c1'), THREE, 'c1', 'SET', 'OK', CREATED).enter('c1');
+const queue = () => new Talk({ topology: 'etcd-single', isStore: true });
+const place = (entry: string) => ({ what: 'created', entry, queued: true, ephemeral: true }) as const;
+const inLine = () => queue().take('c2', place('b')).ask('c1').send('c1', 'create', 'ok', place('a')).wait(500);
+const leaveLine = (talk: Talk) => talk.give('c2', () => talk.send('c2', 'delete', 'ok', { ...DELETED, entry: 'b' }));
+
+describe('enter only on a grant', () => {
+  const waited = (answer: string) =>
+    new Talk({ topology: 'sentinel' }).ask('c1').send('c1', 'SET', 'OK', CREATED).send('c1', 'WAIT 1 100', answer).enter('c1');
+  judge([
+    ['a refusal is ignored', () => new Talk().take('c2').ask('c1').send('c1', 'SET', 'nil').enter('c1'), 'grant:no-grant'],
+    [
+      'a grant that has expired on its way was a grant',
+      () => new Talk().ask('c1').send('c1', 'SET', 'OK', CREATED).wait(1_000).change(EXPIRED).enter('c1'),
+    ],
+    [
+      'a watch may report the grant late',
+      () =>
+        new Talk()
+          .ask('c1')
+          .send('c1', 'SET', 'OK')
+          .enter('c1')
+          .change({ ...CREATED, by: 'c1', request: 1 }),
+    ],
+    ['nothing follows without a watch', () => new Talk().watch('off').ask('c1').send('c1', 'SET', 'OK').enter('c1')],
+    [
+      'a release may hand the lock over',
+      () =>
+        new Talk()
+          .take('c2')
+          .ask('c1')
+          .give('c2', (talk) => talk.send('c2', 'SET', 'OK', { what: 'overwritten' }))
+          .enter('c1'),
+    ],
+    ['one of three servers is no majority', () => redlock().ask('c1').send('c1', 'SET', 'OK', CREATED).enter('c1'), 'grant:minority'],
+    [
+      'a server without a watch may have granted it',
+      () => onEach(redlock().watch('off', 'redis-2').ask('c1'), THREE.slice(0, 2), 'c1', 'SET', 'OK', CREATED).enter('c1'),
+    ],
+    ['the first in the queue enters', () => leaveLine(inLine()).enter('c1')],
+    ['the second in the queue enters', () => inLine().enter('c1').wait(500), 'grant:out-of-turn'],
+    ['its place has expired', () => leaveLine(inLine().change({ ...EXPIRED, entry: 'a' })).enter('c1'), 'grant:lost-place'],
+    ['no replica has confirmed', () => waited('0'), 'grant:ignored-wait'],
+    ['a replica has confirmed', () => waited('1')],
+  ]);
+});
+
+describe('touch only your own', () => {
+  const outstayed = () => new Talk().take('c1').wait(1_000).change(EXPIRED).take('c2').wait(100);
+  const OVERWRITTEN = { what: 'overwritten', ttl: 1_000 } as const;
+  judge([
+    ['a late release deletes the next key', () => outstayed().give('c1'), 'release:foreign-delete'],
+    ['a late release compares', () => outstayed().give('c1', (talk) => talk.send('c1', 'DEL', '0'))],
+    ['a late renewal prolongs the next key', () => outstayed().send('c1', 'PEXPIRE', '1', RENEWED), 'release:foreign-renewal'],
+    ['an acquire overwrites a fresh key', () => new Talk().take('c2').take('c1', OVERWRITTEN), 'release:foreign-overwrite'],
+    [
+      'an acquire takes an old record over',
+      () => new Talk().take('c2', { what: 'created' }).wait(1_100).take('c1', { what: 'overwritten' }),
+    ],
+    ['a waiter only counts itself', () => new Talk().take('c2').ask('c1').send('c1', 'INCR', '2', OVERWRITTEN).give('c2')],
+  ]);
+});
+
+describe('heed a refusal', () => {
+  const lost = () =>
+    new Talk()
+      .take('c1')
+      .send('c1', 'renew', '1', RENEWED)
+      .during('c1>redis-1', (talk) => talk.wait(1_000).change(EXPIRED));
+  const refusedTwice = () => lost().send('c1', 'renew', '0').wait(300).send('c1', 'renew', '0');
+  const onMinority = () => {
+    const talk = heldOnThree().send('c1', 'renew', '1', RENEWED);
+    return talk.during('c1>redis-2', () => talk.wait(1_000).change(EXPIRED, 'redis-2').change(EXPIRED, 'redis-3'));
+  };
+  judge([
+    ['a renewal sets the key again', () => lost().send('c1', 'renew', '1', CREATED).wait(600).give('c1'), 'continuity:silent-retake'],
+    ['it then reports the loss', () => lost().send('c1', 'renew', '1', CREATED).wait(100).lose('c1')],
+    ['it goes on after two refusals', () => refusedTwice().wait(600), 'continuity:ignored-refusal'],
+    ['it reports the second refusal', () => refusedTwice().wait(100).lose('c1')],
+    ['it stops renewing after one refusal', () => lost().send('c1', 'renew', '0').wait(2_000)],
+    [
+      'it renews on one of three',
+      () => onMinority().send('c1', 'renew', '1', RENEWED).wait(300).send('c1', 'renew', '1', RENEWED).wait(600),
+      'continuity:minority-renewal',
+    ],
+    ['it sets its key again on one of three', () => heldOnThree().change({ what: 'dropped' }).send('c1', 'renew', '1', CREATED).wait(600)],
+  ]);
+});
+
+describe('keep it', () => {
+  const secondHold = () => new Talk().take('c1').wait(300).send('c1', 'renew', '1', RENEWED).give('c1').take('c1');
+  const givenUp = (talk: Talk) => onEach(talk, THREE.slice(1), 'c1', 'DEL', '1', DELETED).lose('c1');
+  judge([
+    ['it deletes its key and works on', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(800), 'continuity:early-release'],
+    ['it deletes its key and reports that', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(20).lose('c1')],
+    ['it gives up because one of three fails', () => heldOnThree().during('c1>redis-1', givenUp), 'continuity:early-release'],
+    ['it gives up because two of three fail', () => heldOnThree().during('c1>redis-1', (talk) => talk.during('c1>redis-2', givenUp))],
+    ['its second hold is not renewed', () => secondHold().wait(1_000).change(EXPIRED), 'continuity:stopped-renewing'],
+    [
+      'a fault met its second hold',
+      () =>
+        secondHold()
+          .during('c1>redis-1', (talk) => talk.wait(50))
+          .wait(1_000)
+          .change(EXPIRED),
+    ],
+    [
+      'the machine starved it',
+      () =>
+        secondHold()
+          .wait(1_000)
+          .change(EXPIRED)
+          .line('c1', { type: 'gap', from: nanos(500), to: nanos(1_200), cpu: 0 }),
+    ],
+    ['it never renews', () => new Talk().take('c1').give('c1').take('c1').wait(1_000).change(EXPIRED)],
+  ]);
+});
+
+describe('let go', () => {
+  const failedRelease = () => new Talk().take('c1').give('c1', (talk) => talk.send('c1', 'DEL', 'READONLY'));
+  const orphan = (talk: Talk, effect: Parameters<Talk['take']>[1]) =>
+    talk.ask('c1').send('c1', 'SET', undefined, effect).refused('c1').ask('c2');
+  const afterOneRelease = () => new Talk().take('c1').give('c1').take('c1');
+  judge([
+    [
+      'it renews for a lease after its release',
+      () => failedRelease().wait(1_100).send('c1', 'renew', '1', RENEWED),
+      'residue:still-renewed',
+    ],
+    ['one renewal was under way', () => failedRelease().wait(300).send('c1', 'renew', '1', RENEWED).wait(2_000)],
+    ['its key has no expiry', () => orphan(new Talk(), { what: 'created' }).wait(3_000), 'residue:no-expiry'],
+    ['the waiter has not waited for long', () => orphan(new Talk(), { what: 'created' }).wait(1_500)],
+    ['its key expires', () => orphan(new Talk(), CREATED).wait(1_000).change(EXPIRED).send('c2', 'SET', 'OK', CREATED).enter('c2')],
+    ['its session keeps its place', () => orphan(queue(), place('a')).wait(3_000), 'residue:abandoned-entry'],
+    ['a fault keeps the waiter out', () => orphan(queue(), place('a')).during('c2>redis-1', (talk) => talk.wait(3_000))],
+    [
+      'it sends no release',
+      () =>
+        afterOneRelease()
+          .give('c1', () => {})
+          .wait(1_000)
+          .change(EXPIRED),
+      'residue:never-released',
+    ],
+    [
+      'its release fails',
+      () =>
+        afterOneRelease()
+          .give('c1', (talk) => talk.send('c1', 'DEL', 'READONLY'))
+          .wait(1_000)
+          .change(EXPIRED),
+    ],
+    [
+      'its lease is nearly over',
+      () =>
+        afterOneRelease()
+          .wait(800)
+          .give('c1', () => {})
+          .wait(200)
+          .change(EXPIRED),
+    ],
+  ]);
+});
+
+describe('wake up', () => {
+  const handedOver = () => new Talk().take('c2').ask('c1').give('c2').send('c1', 'SET', 'OK', CREATED).enter('c1').give('c1');
+  const waiting = () => handedOver().take('c2').ask('c1').send('c1', 'SET', 'nil');
+  const failing = (error: string) => new Talk().ask('c1').send('c1', 'script', error).wait(7_000).send('c1', 'script', error);
+  judge([
+    [
+      'a listener misses the release',
+      () => waiting().give('c2').send('c1', 'BLPOP', undefined, undefined, { listens: true }).wait(2_000),
+      'liveness:lost-wake-up',
+    ],
+    ['a waiter that polls backs off', () => waiting().give('c2').wait(4_000)],
+    ['a waiter sleeps beyond any backoff', () => waiting().give('c2').wait(7_000), 'liveness:lost-wake-up'],
+    ['a fair queue refuses it', () => waiting().give('c2').send('c1', 'SET', 'nil').wait(7_000)],
+    ['the first in the queue sleeps', () => leaveLine(inLine()).wait(7_000), 'liveness:lost-wake-up'],
+    ['its script is gone for good', () => failing('NOSCRIPT'), 'liveness:never-granted'],
+    ['the server is not ready', () => failing('LOADING')],
+  ]);
+});

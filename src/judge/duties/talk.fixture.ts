@@ -1,0 +1,97 @@
+/** Builds a history with the tap's lines, and names the duties that it breaks. */
+import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
+import { RunState } from '../../history/run-state.ts';
+import { type ChangeLine, type RequestLine, TAP } from '../../model/conversation.ts';
+import type { Begin } from '../../model/event.ts';
+import { EventDispatcher } from '../checkers/event-dispatcher.ts';
+import { breachesIn } from './breaches.ts';
+import { Conversation } from './conversation.ts';
+
+type Effect = Omit<ChangeLine, 'type' | 'key' | 'node' | 'by' | 'request'>;
+
+export const CREATED: Effect = { what: 'created', ttl: 1_000 };
+export const RENEWED: Effect = { what: 'renewed', ttl: 1_000 };
+export const DELETED: Effect = { what: 'deleted' };
+
+export class Talk extends HistoryBuilder {
+  /** Undefined where the servers keep one store. */
+  readonly #node: string | undefined;
+  #requests = 0;
+
+  constructor(options: ConstructorParameters<typeof HistoryBuilder>[0] & { readonly isStore?: true } = {}) {
+    super({ topology: 'single', ...options });
+    this.#node = options.isStore ? undefined : 'redis-1';
+    for (const node of options.isStore ? [undefined] : (options.nodes ?? ['redis-1'])) this.watch('on', node);
+  }
+
+  watch(state: 'on' | 'off', node = this.#node): this {
+    return this.line(TAP, { type: 'watch', state, ...(node && { node }) });
+  }
+
+  /** A request, what it does, and its reply. */
+  send(
+    by: string,
+    text: string,
+    reply: string | undefined,
+    effect?: Effect,
+    more: Partial<Pick<RequestLine, 'node' | 'listens' | 'topic'>> = {},
+  ): this {
+    this.#requests += 1;
+    const [id, where] = [this.#requests, { by, node: more.node ?? 'redis-1', connection: 1 }];
+    this.line(TAP, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
+    if (effect) this.change({ ...effect, by, request: id }, this.#node && where.node);
+    if (reply !== undefined)
+      this.line(TAP, { type: 'reply', ...where, request: id, text: reply, ...(/^[A-Z]{4,}$/.test(reply) && { error: true }) });
+    return this;
+  }
+
+  change(change: Omit<ChangeLine, 'type' | 'key' | 'node'>, node = this.#node): this {
+    return this.line(TAP, { type: 'change', key: KEY, ...(node && { node }), ...change });
+  }
+
+  ask(writer: string): this {
+    this.invoke(writer, 'acquire');
+    return this;
+  }
+
+  /** It asks, creates its entry, and enters. */
+  take(writer: string, effect = CREATED): this {
+    return this.ask(writer).send(writer, 'SET', 'OK', effect).enter(writer);
+  }
+
+  /** It leaves, and its release does this. */
+  give(writer: string, release: (talk: this) => unknown = (talk) => talk.send(writer, 'DEL', '1', DELETED)): this {
+    this.exit(writer);
+    const op = this.invoke(writer, 'release');
+    release(this);
+    return this.line(writer, { type: 'ok', op, f: 'release', key: KEY });
+  }
+
+  lose(writer: string): this {
+    return this.line(writer, { type: 'exit', op: 0, key: KEY, lost: true });
+  }
+
+  /** A fault of the contender's link, while this happens. */
+  during(target: string, happen: (talk: this) => unknown): this {
+    const fault = {
+      type: 'fault',
+      step: 'fault',
+      fault: 'cut',
+      targets: [target],
+      nodes: target.split('>').slice(1),
+      detail: 'cut',
+    } as const;
+    this.line('nemesis', { ...fault, phase: 'inject' });
+    happen(this);
+    return this.line('nemesis', { ...fault, phase: 'healed' });
+  }
+
+  get breaches(): string[] {
+    const run = new RunState(this.events[0] as Begin);
+    const [dispatcher, conversation] = [new EventDispatcher(run), new Conversation(run)];
+    dispatcher.add(conversation.on);
+    this.wait(300).line('conductor', { type: 'end', counts: {} });
+    for (const [index, event] of this.events.entries()) dispatcher.dispatch(event, index + 1);
+    return breachesIn(conversation.conclude(dispatcher.lastAt)).map(({ breach }) => breach?.name ?? '');
+  }
+}
