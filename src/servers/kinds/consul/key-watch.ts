@@ -3,16 +3,16 @@
  * requests that have passed the tap show when a whole hold may have been skipped, and the watch then goes off and on again.
  */
 import { text } from 'node:stream/consumers';
-import { abortedAfter, pause } from '../../../model/deadline.ts';
+import { abortedAfter } from '../../../model/deadline.ts';
 import { sendRequest } from '../../../model/http.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Finding } from '../../links/tap/attribution.ts';
+import { keepAttached } from '../../links/tap/keep-attached.ts';
 import { lockPlaceOf } from '../../links/tap/lock-place.ts';
 import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
 import { pathOfKey } from './key-path.ts';
 import { type ConsulWrites, reportedUpTo } from './writes.ts';
 
-const AGAIN: Millis = 200;
 const LIST_LIMIT: Millis = 1_000;
 
 interface KeyValue {
@@ -55,17 +55,8 @@ export class ConsulWatch implements KeyWatch {
     const { exact, patterns } = context.keys;
     const path = pathOfKey(exact.length === 1 && patterns.length === 0 ? exact.join() : '');
     this.#urls = context.servers.flatMap(({ admin }) => (admin ? [`http://${admin.host}:${admin.port}/v1/${path}?recurse`] : []));
-    const attempts = this.#urls.map((url) => new Promise<void>((resolve) => void this.#keepAttached(url, resolve)));
+    const attempts = this.#urls.map((url) => keepAttached(this.#closed.signal, (onAttached) => this.#watch(url, onAttached)));
     this.attached = Promise.all(attempts).then(() => {});
-  }
-
-  async #keepAttached(url: string, onAttempt: () => void): Promise<void> {
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
-      await this.#watch(url, onAttempt).catch(() => {}); // the history shows a gap
-      onAttempt();
-      await pause(AGAIN, signal).catch(() => {});
-    }
   }
 
   async #ask(url: string, signal: AbortSignal): Promise<Snapshot> {

@@ -26,7 +26,8 @@ it('names the requests of `consul lock`, and their replies', () => {
 });
 
 it('records neither a token nor another key', () => {
-  const requests = 'DELETE /v1/kv/orders?token=hunter2&cas=7 HTTP/1.1\r\n\r\nPUT /v1/kv/profile HTTP/1.1\r\nContent-Length: 7\r\n\r\nhunter2';
+  const requests =
+    'DELETE /v1/kv/orders?token=hunter2&cas=7 HTTP/1.1\r\n\r\nPUT /v1/kv/profile HTTP/1.1\r\nContent-Length: 7\r\n\r\nhunter2';
   expect(replay(consulTap, 'orders', [['client', Buffer.from(requests)]])).toBe('1 lock: DELETE kv/orders?cas=7\n2 other: PUT kv');
 });
 

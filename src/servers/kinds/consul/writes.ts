@@ -19,6 +19,8 @@ export interface HolderChange extends ReportedChange, Holding {
 /** Consul's replies to writes have no index, so their position is their time. The watch reports a write within this time of its reply. */
 const WATCH_LAG: Millis = 5_000;
 const MOST_SESSIONS = 10_000;
+/** Nothing sees the acquires while the watch is off, or on a server of the user. */
+const MOST_UNSEEN = 10_000;
 
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
@@ -88,6 +90,8 @@ export class ConsulWrites {
     const suspect = new ConsulSuspect(call.writes, request);
     if (call.writes.length > 0) this.attribution.add(suspect);
     for (const write of call.writes) if (write.kind === 'acquire') this.#unseen.set(suspect, write);
+    const [oldest = suspect] = this.#unseen.keys();
+    if (this.#unseen.size > MOST_UNSEEN) this.#unseen.delete(oldest);
     return (status, body) => {
       if (status === 200) this.#noteSession(call, request, body);
       if (call.writes.length === 0) return;

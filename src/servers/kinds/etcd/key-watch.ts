@@ -3,6 +3,7 @@
  * dead, paused or cut off leaves no gap. The watch is off while no member has its stream open.
  */
 import type { IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
 import type { ChangeKind } from '../../../model/conversation.ts';
@@ -11,12 +12,12 @@ import { sendRequest } from '../../../model/http.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { Finding } from '../../links/tap/attribution.ts';
+import { keepAttached } from '../../links/tap/keep-attached.ts';
 import { type LockPlace, lockPlaceOf } from '../../links/tap/lock-place.ts';
 import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
 import { inHex } from './calls.ts';
 import type { EtcdWrites } from './writes.ts';
 
-const AGAIN: Millis = 200;
 const CATCH_UP_STEP: Millis = 5;
 const LIST_LIMIT: Millis = 1_000;
 const EVERY_KEY = { key: toBase64('\0'), range_end: toBase64('\0') };
@@ -51,10 +52,25 @@ const messagesOf = async function* (response: IncomingMessage): AsyncGenerator<W
   }
 };
 
+const apiOf = ({ host, port }: Address): string => `http://${host}:${port}/v3`;
+
+/**
+ * A member that shuts down in order closes its idle connections, and then waits seconds for open streams. The watch must not delay it.
+ * @returns a signal that aborts when the member closes an idle connection
+ */
+const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: AbortSignal } => {
+  const shutdown = new AbortController();
+  const idle = connect({ host, port }).on('error', () => {}); // `close` follows
+  idle.on('close', () => shutdown.abort()).resume();
+  idle.write('GET /version HTTP/1.1\r\nHost: etcd\r\n\r\n');
+  return { signal: shutdown.signal, [Symbol.dispose]: () => void idle.destroy() };
+};
+
 export class EtcdWatch implements KeyWatch {
   readonly attached: Promise<void>;
   readonly #context: KindContext;
   readonly #writes: EtcdWrites;
+  readonly #members: readonly Address[];
   readonly #closed = new AbortController();
   readonly #entries = new Map<string, KeyValue>();
   /** The last revision that was reported. Undefined while the watch is off. */
@@ -65,35 +81,32 @@ export class EtcdWatch implements KeyWatch {
   constructor(context: KindContext, writes: EtcdWrites) {
     this.#context = context;
     this.#writes = writes;
-    const members = context.servers.flatMap(({ admin }) => admin ?? []);
-    const attempts = members.map((member) => new Promise<void>((resolve) => void this.#keepAttached(member, resolve)));
+    this.#members = context.servers.flatMap(({ admin }) => admin ?? []);
+    const attempts = this.#members.map((member) => keepAttached(this.#closed.signal, (onAttached) => this.#watch(member, onAttached)));
     this.attached = Promise.all(attempts).then(() => {});
   }
 
-  async #keepAttached({ host, port }: Address, onAttempt: () => void): Promise<void> {
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
-      await this.#watch(`http://${host}:${port}/v3`, onAttempt).catch(() => {}); // the history shows a gap
-      onAttempt();
-      await pause(AGAIN, signal).catch(() => {});
-    }
-  }
-
   /** The read is linearizable, so a member that is behind gives no listing. */
-  async #list(url: string): Promise<Listing> {
+  async #list(member: Address): Promise<Listing> {
     const body = { ...EVERY_KEY, sort_target: 'CREATE', sort_order: 'ASCEND' };
-    const response = await sendRequest(`${url}/kv/range`, { method: 'POST', body, signal: abortedAfter(LIST_LIMIT, this.#closed.signal) });
+    const response = await sendRequest(`${apiOf(member)}/kv/range`, {
+      method: 'POST',
+      body,
+      signal: abortedAfter(LIST_LIMIT, this.#closed.signal),
+    });
     const listing = (await json(response)) as Listing;
     if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
     return listing;
   }
 
-  async #watch(url: string, onAttached: () => void): Promise<void> {
-    const listing = await this.#list(url);
+  async #watch(member: Address, onAttached: () => void): Promise<void> {
+    const listing = await this.#list(member);
     const body = { create_request: { ...EVERY_KEY, start_revision: String((this.#revision ?? this.#begin(listing)) + 1n) } };
+    using shutdown = shutdownOf(member);
+    const signal = AbortSignal.any([shutdown.signal, this.#closed.signal]);
     this.#streams += 1;
     try {
-      const response = await sendRequest(`${url}/watch`, { method: 'POST', body, signal: this.#closed.signal });
+      const response = await sendRequest(`${apiOf(member)}/watch`, { method: 'POST', body, signal });
       for await (const { result } of messagesOf(response)) {
         if (!result || result.canceled) return;
         onAttached();
@@ -160,8 +173,7 @@ export class EtcdWatch implements KeyWatch {
   }
 
   async caughtUp(): Promise<void> {
-    const members = this.#context.servers.flatMap(({ admin }) => admin ?? []);
-    const { header } = await Promise.any(members.map(({ host, port }) => this.#list(`http://${host}:${port}/v3`)));
+    const { header } = await Promise.any(this.#members.map((member) => this.#list(member)));
     while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) await pause(CATCH_UP_STEP, this.#closed.signal);
     this.#writes.attribution.flush();
   }

@@ -5,13 +5,13 @@
 import { abortedAfter, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
+import { keepAttached } from '../../links/tap/keep-attached.ts';
 import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
 import { ZookeeperServer } from './server.ts';
 import { text, ZookeeperConnection } from './wire-client.ts';
 import type { ZookeeperWrites } from './writes.ts';
 import { ZnodeChanges } from './znode-changes.ts';
 
-const AGAIN: Millis = 200;
 const PING_EVERY: Millis = 250;
 /** Below `syncLimit` in docker-compose.yml, after which the followers elect another leader. */
 const PING_LIMIT: Millis = 1_500;
@@ -29,16 +29,7 @@ export class ZookeeperWatch implements KeyWatch {
   constructor(context: KindContext, writes: ZookeeperWrites) {
     this.#context = context;
     this.#writes = writes;
-    this.attached = new Promise((resolve) => void this.#keepAttached(resolve));
-  }
-
-  async #keepAttached(onAttempt: () => void): Promise<void> {
-    const { signal } = this.#closed;
-    while (!signal.aborted) {
-      await this.#watch(onAttempt).catch(() => {}); // the history shows the gap
-      onAttempt();
-      await pause(AGAIN, signal).catch(() => {});
-    }
+    this.attached = keepAttached(this.#closed.signal, (onAttached) => this.#watch(onAttached));
   }
 
   #leader(): Promise<Address> {

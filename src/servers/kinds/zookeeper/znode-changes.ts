@@ -14,7 +14,7 @@ const FOLLOWER_LAG: Millis = 3_000;
 
 /** One znode, from its creation to its removal. */
 interface Znode {
-  /** Its session, or 0 if it is not ephemeral. */
+  /** Its session, or 0 if it is not ephemeral. Undefined if several sessions tried to create it, and it was gone before it could be read. */
   owner?: bigint | undefined;
   /** Whether the history has its creation. */
   isRecorded?: true;
@@ -140,8 +140,8 @@ export class ZnodeChanges {
 
   #onFinding(change: ZnodeChange, znode: Znode, { author, suspects, isUnprompted }: Finding<ZookeeperSuspect>): void {
     if (change.name === 'create') {
-      const owners = new Set(author.by === undefined ? [] : suspects.map((suspect) => suspect.ownerOf(change)));
-      if (owners.size === 1) znode.owner ??= [...owners][0];
+      const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
+      if (owners.size === 1 && this.#writes.attribution.seesAll) znode.owner ??= [...owners][0];
       this.#write(change.path, znode, 'created', author);
     } else if (znode.isRecorded) {
       const removal = isUnprompted && znode.owner !== 0n ? 'expired' : 'deleted';
@@ -151,8 +151,8 @@ export class ZnodeChanges {
 
   #write(path: string, znode: Znode, what: ChangeKind, author: Finding<never>['author']): void {
     const place = placeOf(this.#context.keys, path);
-    // Any other znode is a folder, such as the one that holds the queue. A place whose owner is unknown was gone before it could be read.
-    if (!place || !(znode.owner || place.queued)) return;
+    // A persistent znode outside a queue is a folder, such as the one that holds the queue.
+    if (!place || (znode.owner === 0n && !place.queued)) return;
     znode.isRecorded = true;
     this.#context.write({ type: 'change', ...place, what, ...author, ...(znode.owner !== 0n && { ephemeral: true }) });
   }
