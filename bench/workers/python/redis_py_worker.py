@@ -1,5 +1,4 @@
 """redis-py's Lock. `class` constructs it directly, which in 2.10 selects the form without Lua. `renewing` adds reacquire() and a timeout."""
-import redis.lock
 import redis.sentinel
 from protocol import KEY, LEASE, VARIANTS, renewing, serve, work
 from redis_client import connect
