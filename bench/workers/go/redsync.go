@@ -13,7 +13,7 @@ import (
 
 func main() {
 	var pools []redis.Pool
-	for url := range strings.SplitSeq(cmp.Or(os.Getenv("REDIS_URL"), os.Getenv("REDIS_URLS")), ",") {
+	for url := range strings.SplitSeq(cmp.Or(os.Getenv("REDIS_URLS"), os.Getenv("REDIS_URL")), ",") {
 		pools = append(pools, newPool(url))
 	}
 	locks := redsync.New(pools...)

@@ -17,6 +17,10 @@ const lead = async () => {
   }
 };
 
-const lock = () => client.lock(KEY).ttl(seconds).do(work);
+const lock = () =>
+  client
+    .lock(KEY)
+    .ttl(seconds)
+    .do(() => work());
 
 await serve(VARIANTS.includes('election') ? lead : lock);

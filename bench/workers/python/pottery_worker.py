@@ -8,7 +8,7 @@ from protocol import KEY, LEASE, VARIANTS, renewing, serve, work
 from redis_client import connect
 
 options = {"socket_timeout": LEASE / 3} if "renewing" in VARIANTS else {}
-if "REDIS_URL" in os.environ:
+if "REDIS_SENTINELS" in os.environ:
     masters = {connect(redis, **options)}
 else:
     masters = {redis.Redis.from_url(url, **options) for url in os.environ["REDIS_URLS"].split(",")}
