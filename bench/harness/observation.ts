@@ -26,6 +26,8 @@ export interface Observation {
   readonly sweep?: z.output<typeof huntSchema>['sweep'];
 }
 
+const breachSchema = z.object({ name: z.string() }).optional();
+
 const runSchema = z.object({
   failure: z.string().optional(),
   runs: z.array(
@@ -34,15 +36,16 @@ const runSchema = z.object({
       verdict: z.string(),
       mistakes: z.array(z.string()).optional(),
       precaution: z.string().optional(),
-      checks: z.array(z.object({ findings: z.array(z.object({ breach: z.object({ name: z.string() }).optional() })).default([]) })),
+      checks: z.array(z.object({ findings: z.array(z.object({ breach: breachSchema })).default([]) })),
     }),
   ),
 });
 
 const huntSchema = z.object({
   runs: z.number(),
-  finds: z.array(z.object({ cause: z.string(), file: z.string(), after: z.number().optional() })),
-  sweep: z.object({ requests: z.number(), trials: z.number(), tried: z.number(), took: z.number() }).optional(),
+  judged: z.number(),
+  finds: z.array(z.object({ cause: z.string(), breach: breachSchema, file: z.string(), after: z.number().optional() })),
+  sweep: z.object({ requests: z.number(), trials: z.number(), tried: z.number(), took: z.number().optional() }).optional(),
 });
 
 export const observeRun = (document: unknown): Observation => {
@@ -62,6 +65,7 @@ export const observeRun = (document: unknown): Observation => {
 };
 
 export const observeHunt = (document: unknown): Observation => {
-  const { runs, finds, sweep } = huntSchema.parse(document);
-  return { runs, sweep, finds: finds.map(({ cause, file, after }) => ({ cause, scenario: file, after })) };
+  const { runs, judged, finds, sweep } = huntSchema.parse(document);
+  if (judged === 0 && !sweep?.tried && finds.length === 0) throw new Error('the hunt judged no run');
+  return { runs, sweep, finds: finds.map(({ cause, breach, file, after }) => ({ cause: breach?.name ?? cause, scenario: file, after })) };
 };

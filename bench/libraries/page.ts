@@ -1,6 +1,7 @@
 /** Renders `docs/libraries.md`. Every statement about a library comes from a stored result. */
 import { BREACHES, type BreachName, PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
 import { grouped } from '../../src/model/grouped.ts';
+import { plural } from '../../src/model/phrases.ts';
 import { code, methodsOf, table } from '../harness/markdown.ts';
 import type { Find } from '../harness/observation.ts';
 import type { Result } from '../harness/results.ts';
@@ -29,7 +30,7 @@ const isMeasured = ({ results }: Findings): boolean => results.some(({ error }) 
 
 const effortOf = ({ command, error, scenarios, sweep, runs }: Result): string => {
   if (error !== undefined) return `\`${command}\` ended with an error`;
-  if (scenarios) return `${scenarios.length} scenarios`;
+  if (scenarios) return plural(scenarios.length, 'scenario');
   return sweep ? `${sweep.tried} of ${sweep.trials} faults` : `${runs} runs of a hunt`;
 };
 
@@ -65,7 +66,8 @@ const pythonOnSentinel = (all: readonly Findings[]): string[] => {
   const candidates = all.filter((one) => one.row.library.language === 'Python' && one.row.on === 'sentinel' && isMeasured(one));
   const bestOfEach = [...grouped(candidates.toSorted(byMerit), ({ row }) => row.library.name).values()].flatMap(([best]) => best ?? []);
   const [first] = bestOfEach;
-  if (!first) return [];
+  // Runs that decided nothing support no advice.
+  if (!first || candidates.every(({ bugs, takes, lacks }) => bugs.length + takes.length + lacks.length === 0)) return [];
   const leaders = bestOfEach.filter((one) => byMerit(one, first) === 0).map(({ row }) => `**${row.library.title}**`);
   const lost = candidates.filter(({ limits }) => limits.includes('failover'));
   const caveat = `A failover lost the lock in ${lost.length} of these ${candidates.length} configurations. If two holders can damage your data, [do not lock on Sentinel](which-lock.md#not-sentinel).`;
