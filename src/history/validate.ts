@@ -107,7 +107,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     replaced: optional(text),
   }),
   fail: fields({ ...operation, reason: text, answers, waits: optional(isTrue) }),
-  info: fields({ ...operation, reason: text, since: optional(number), answers }),
+  info: fields({ ...operation, reason: text, since: optional(number), cancelled: optional(isTrue), answers }),
   enter: fields({ op: count, key: text, program: optional(isTrue), shared: optional(isTrue), permits: optional(count) }),
   exit: fields({ op: count, key: text, left: optional(isTrue), lost: optional(isTrue), leaseEnd: optional(number) }),
   inside: fields({ op: count, key: text }),

@@ -172,6 +172,8 @@ export interface Info {
   readonly reason: string;
   /** acquire: when the program asked for the lock. Set if it enters although its lease is over. */
   readonly since?: Nanos;
+  /** release: it was cancelled, and the program did not repeat it. */
+  readonly cancelled?: true;
   readonly answers?: readonly NodeAnswer[];
 }
 
@@ -213,7 +215,7 @@ export interface Inside {
 
 export type Cancellable = Extract<OperationKind, 'acquire' | 'release'>;
 
-/** Written before an asker is asked to cancel its operation. A release that it does not repeat afterwards ends with `info`. */
+/** Written before an asker is asked to cancel its operation. */
 export interface Cancel {
   readonly type: 'cancel';
   readonly f: Cancellable;

@@ -62,6 +62,8 @@ export interface Refused {
 /** There was no answer, or the connection broke. The key may have been set. */
 export interface Unanswered {
   readonly outcome: 'unknown';
+  /** A release was cancelled, and not repeated. */
+  readonly cancelled?: true;
   readonly reason: string;
   readonly answers: readonly NodeAnswer[];
 }

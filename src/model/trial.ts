@@ -5,6 +5,8 @@ import { SERVER_ERRORS } from './trap.ts';
 
 export const VICTIM = 'c1';
 export const RIVAL = 'c2';
+/** The second asker of the victim's process. */
+export const SIBLING = 'c1/2';
 
 /**
  * - `acquiring`: it asks for a free lock.
@@ -43,6 +45,10 @@ export interface Trial {
   readonly lasts?: TrialLength;
   /** Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its release. Default: `inside`. */
   readonly rival?: 'inside' | 'gone';
+  /** The rival is the victim's sibling, which shares its client or its lock object. */
+  readonly sibling?: true;
   /** A second fault, for a moment, at the contender's next request. */
   readonly next?: RequestFault;
 }
+
+export const rivalOf = ({ sibling }: Trial): string => (sibling ? SIBLING : RIVAL);

@@ -1,4 +1,5 @@
 /** Let go: after its release, refusal or death, nothing of a contender keeps the others out for longer than the servers need. */
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { Entry } from './entries.ts';
@@ -91,7 +92,7 @@ const TIME_TO_RELEASE: Nanos = nanos(400);
 
 const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evidence: Evidence): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
-  if (exited?.how !== 'done') return undefined;
+  if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
   const own = evidence.ownEntries(turn, exited.at).filter(({ from }) => from < entered.at + LAG);
   const [entry] = own;
   if (!entry || storesOf(own).size < evidence.quorum || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
@@ -102,7 +103,8 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evide
     return undefined;
   const sent = evidence.lockExchanges(process, turn.asked ? exited.at : Math.max(entry.from, exited.at - LAG), entry.to);
   const isDisturbed =
-    evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).length > 0 ||
+    // A cancellation does not hinder the release that the program repeats.
+    evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).some(({ kind }) => !effectsOf(kind).cancels) ||
     evidence.hasLostConnection(process, entry.from, entry.to) ||
     evidence.turnsAt(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
   if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) return undefined;

@@ -25,6 +25,8 @@ export interface Turn {
   wasRefusedExtension?: true;
   /** The test extends the lease, and not the lock. */
   isExtendedOnDemand?: true;
+  /** Its release was cancelled, and the program did not repeat it. */
+  gaveUpRelease?: true;
   died?: Moment;
   readonly from: Nanos;
   /** When it was refused, finished its release, or died. */
@@ -56,7 +58,7 @@ export class Turns {
     },
     'invoke extend': (event) => {
       const turn = this.#turnOf(event);
-      if (turn && !event.seen) turn.isExtendedOnDemand = true;
+      if (turn && !event.seen && !event.reported) turn.isExtendedOnDemand = true;
     },
     'fail extend': (event) => this.#refusedExtension(event),
     'info extend': (event) => this.#refusedExtension(event),
@@ -68,7 +70,11 @@ export class Turns {
     },
     'ok release': (event) => this.#end(event),
     'fail release': (event) => this.#end(event),
-    'info release': (event) => this.#end(event),
+    'info release': (event) => {
+      const turn = this.#turnOf(event);
+      if (turn && event.cancelled) turn.gaveUpRelease = true;
+      this.#end(event);
+    },
     // An acquire with an unknown outcome may still lead to an `enter`. A gate shows that it has not.
     gate: ({ writer, gate, at }) => {
       if (gate === 'acquire') for (const key of this.#open.get(writer)?.keys() ?? []) this.#end({ writer, key, at });

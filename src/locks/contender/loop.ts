@@ -289,7 +289,8 @@ export class Loop {
   #record(op: number, f: OperationKind, result: Refused | Unanswered): void {
     const { reason, answers } = result;
     const fields = { op, f, key: this.#options.key, reason, answers };
-    if (result.outcome === 'unknown') this.#options.recorder.record({ type: 'info', ...fields });
+    if (result.outcome === 'unknown')
+      this.#options.recorder.record({ type: 'info', ...fields, ...(result.cancelled && { cancelled: true }) });
     else this.#options.recorder.record({ type: 'fail', ...fields, ...(result.waits && { waits: true }) });
   }
 }

@@ -13,7 +13,7 @@ it('asks servers that do not show the lock only when an attempt is over', async 
     driver: {
       wantsLock: async () => {},
       acquire: () => new Promise((resolve) => grants.push(resolve)),
-      release: async () => {},
+      release: async () => 'released',
     },
     lookup: new KeyLookup([], { quorum: 1, leaseStep: 1, sessions: false, clock, limit: 100 }),
     refusals: async () => {

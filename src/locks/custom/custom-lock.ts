@@ -225,6 +225,7 @@ export class ObservedCustomLock implements Lock {
       const released = this.#cancellation.run('release', (cancel) => driver.release(cancel));
       const first = await Promise.race([released, keyGone(), timeout]);
       this.#releasedToken = token;
+      if (first === 'cancelled') return { outcome: 'unknown', cancelled: true, reason: 'it was cancelled', answers: [] };
       if (first === 'timeout') return { outcome: 'unknown', reason: 'it did not confirm the release', answers: [] };
       return { outcome: 'done', answers: before ? removalsBetween(before, await lookup.find(key ?? ''), clock.now()) : [] };
     } catch (error) {

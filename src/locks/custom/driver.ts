@@ -24,8 +24,8 @@ export interface AskerDriver {
   wantsLock(signal: AbortSignal): Promise<void>;
   /** One attempt. It may wait until the lock is free. */
   acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal>;
-  /** Ends the hold, and resolves when the driver reports the lock released. Rejects if the release was cancelled, and not repeated. */
-  release(cancel?: AbortSignal): Promise<void>;
+  /** Ends the hold, and resolves when the driver reports the lock released. `cancelled`: it was cancelled, and not repeated. */
+  release(cancel?: AbortSignal): Promise<'released' | 'cancelled'>;
   /** Extends the lease. Absent where the lock does not support it. */
   readonly extend?: () => Promise<void>;
 }

@@ -53,7 +53,7 @@ export class ModuleAsker implements AskerDriver {
     };
   }
 
-  async release(cancel?: AbortSignal): Promise<void> {
+  async release(cancel?: AbortSignal): Promise<'released'> {
     const [lock, grant] = [this.#lock, this.#grant];
     try {
       await call(lock, lock.release, grant, cancel);
@@ -61,5 +61,6 @@ export class ModuleAsker implements AskerDriver {
       if (!cancel?.aborted || !takesSignal(lock.release)) throw error;
       await call(lock, lock.release, grant);
     }
+    return 'released';
   }
 }

@@ -154,12 +154,12 @@ export class ProgramAsker implements AskerDriver {
     };
   }
 
-  async release(cancel?: AbortSignal): Promise<void> {
+  async release(cancel?: AbortSignal): Promise<'released' | 'cancelled'> {
     this.#dropLost();
     this.#hold = undefined;
     this.#hasRepeatedRelease = false;
     this.#begin('leave', cancel);
     await this.#next();
-    if (cancel?.aborted && !this.#hasRepeatedRelease) throw new Error('it was cancelled');
+    return cancel?.aborted && !this.#hasRepeatedRelease ? 'cancelled' : 'released';
   }
 }

@@ -48,13 +48,13 @@ it('lets a program repeat a release that was cancelled from its start', async ()
   const answers = { 'go 1': 'enter k as=1\n', 'leave 1 cancel': 'unreleased k as=1\n', 'leave 1': 'try k as=1\n' };
   const driver = start('try k as=1 cancellable\n', answers);
   await enter(driver);
-  await expect(driver.asker(1).release(AbortSignal.abort())).resolves.toBeUndefined();
+  await expect(driver.asker(1).release(AbortSignal.abort())).resolves.toBe('released');
 });
 
 it('does not confirm a cancelled release that the program has not repeated', async () => {
   const driver = start('try k cancellable\n', { go: 'enter k\n', 'leave cancel': 'try k\n' });
   await enter(driver);
-  await expect(driver.asker(1).release(AbortSignal.abort())).rejects.toThrow('it was cancelled');
+  await expect(driver.asker(1).release(AbortSignal.abort())).resolves.toBe('cancelled');
 });
 
 it('reports a renewal without a name to the holder, and keeps its hold', async () => {

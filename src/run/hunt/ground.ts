@@ -25,6 +25,10 @@ export interface HuntGround {
   readonly isInProcess: boolean;
   /** Waiters stand in a queue on the servers. */
   readonly queues: boolean;
+  /** Several askers of one process share the lock's client or its object. */
+  readonly hasSiblings?: boolean;
+  /** An acquire or a release can be cancelled. */
+  readonly cancels?: boolean;
   /** How long a piece of work takes, if the program decides itself when to take the lock. */
   readonly ownWork: Millis | undefined;
 }
@@ -56,6 +60,8 @@ export const groundOf = (lock: LockDefinition, requested: Millis | undefined): H
     extends: traits?.extends ?? lock.lease,
     isInProcess: source?.kind !== 'program',
     queues: traits ? traits.queues === true : can(topology, 'queues'),
+    hasSiblings: traits?.askers !== undefined,
+    cancels: traits?.cancels === true,
     ownWork: traits?.jobDuration,
   };
 };

@@ -1,4 +1,5 @@
 /** Lists the trials of a sweep: every request with every fault, the most telling faults first. */
+import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
@@ -18,19 +19,21 @@ export interface PlannedTrial {
 }
 
 /** A fault, and the phases in which it tells something that the others do not. Default: all. */
-type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'next'> & { readonly phases?: readonly LockPhase[] };
+type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next'> & { readonly phases?: readonly LockPhase[] };
 
 const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
 const CALLS = ['acquiring', 'releasing'] as const;
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
+/** With a sibling, no fault outlasts a lease: a lock object with one token cannot tell a late holder from its successor. */
 const SINGLE_FAULTS: readonly Variant[] = [
   { fault: 'late-request', lasts: 'lease' },
   { fault: 'close-after' },
   { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
   { fault: 'late-reply', phases: NOT_WAITING },
   { fault: 'late-request', lasts: 'lease', rival: 'gone', phases: ['holding'] },
+  { fault: 'late-reply', sibling: true },
   { fault: 'NOSCRIPT' },
   { fault: 'READONLY' },
   { fault: KILL, lasts: 'lease', phases: ['waiting'] },
@@ -43,8 +46,24 @@ const SINGLE_FAULTS: readonly Variant[] = [
   { fault: 'late-request', rival: 'gone', phases: ['waiting'] },
   { fault: 'late-request', phases: NOT_WAITING },
   { fault: 'close-after', rival: 'gone', phases: ['waiting'] },
+  { fault: 'late-request', sibling: true },
+  { fault: 'close-after', sibling: true },
   { fault: 'OOM' },
   { fault: 'LOADING' },
+];
+
+const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({ fault: { kind: 'cancel', contender: VICTIM, operation } });
+
+const CANCEL_AT_REQUESTS: readonly Variant[] = [
+  { ...cancel('acquire'), phases: ['acquiring', 'waiting', 'waking'] },
+  { ...cancel('release'), phases: ['releasing'] },
+];
+
+/** During the wait, at its end, and before the release has sent anything. */
+const CANCEL_BETWEEN_REQUESTS: readonly Trial[] = [
+  { phase: 'waiting', ...cancel('acquire') },
+  { phase: 'waking', ...cancel('acquire') },
+  { phase: 'releasing', ...cancel('release') },
 ];
 
 const FURTHER_FAULTS: readonly Variant[] = [
@@ -53,6 +72,9 @@ const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'close-after', lasts: 'timeouts', rival: 'gone', phases: CALLS },
   { fault: 'late-reply', lasts: 'lease', rival: 'gone' },
   { fault: 'close-before', lasts: 'lease', rival: 'gone', phases: ['waiting', 'holding'] },
+  { fault: 'late-reply', sibling: true, rival: 'gone' },
+  { fault: 'close-before', sibling: true },
+  { fault: 'READONLY', sibling: true },
   { fault: 'close-after', next: 'close-before', rival: 'gone' },
   { fault: 'close-after', next: 'close-after' },
   { fault: 'late-reply', lasts: 'lease', next: 'close-before' },
@@ -68,7 +90,8 @@ const CAN_FAIL: Readonly<Record<ServerError, (request: LearnedRequest) => boolea
   LOADING: ({ isHeartbeat }) => !isHeartbeat,
 };
 
-const fits = ({ fault, phases }: Variant, request: LearnedRequest, { topology }: HuntGround): boolean => {
+const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, { topology, hasSiblings }: HuntGround): boolean => {
+  if (sibling && !hasSiblings) return false;
   const canFail = typeof fault === 'string' && fault in CAN_FAIL ? CAN_FAIL[fault as ServerError] : undefined;
   return (phases?.includes(request.phase) ?? true) && (!canFail || (can(topology, 'redis') && canFail(request)));
 };
@@ -81,13 +104,14 @@ const nodeChoices = ({ fault, lasts }: Variant, { voters }: HuntGround): readonl
   return [...new Set(counts)].map((count) => ({ nodes: voters.slice(0, count) }));
 };
 
-const nameOf = ({ phase, request, heartbeat, shape, nodes, fault, lasts, rival, next }: Trial, repeat: number): string =>
+const nameOf = ({ phase, request, heartbeat, shape, nodes, fault, lasts, rival, sibling, next }: Trial, repeat: number): string =>
   [
     phase,
     heartbeat && 'heartbeat',
     shape ?? request,
     typeof fault === 'object' ? fault.kind : fault,
     lasts,
+    sibling && 'sibling',
     rival,
     next,
     nodes && `on-${nodes.length}`,
@@ -134,9 +158,20 @@ const longWait = (lasts: Millis, lock: LearnedLock, { mayChangeTtl, ownWork }: H
   return [planned({ phase: 'waiting', lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
 };
 
+/** There are few, and they are short, so they come early. */
+const cancellations = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => [
+  ...CANCEL_BETWEEN_REQUESTS.map((trial) => planned(trial)),
+  ...atEachRequest(CANCEL_AT_REQUESTS, lock, ground),
+];
+
 export const singleFaults = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => {
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
-  return [...longWait(16_000, lock, ground), ...(ground.ownWork === undefined ? stops : []), ...atEachRequest(SINGLE_FAULTS, lock, ground)];
+  return [
+    ...longWait(16_000, lock, ground),
+    ...(ground.ownWork === undefined ? stops : []),
+    ...(ground.cancels ? cancellations(lock, ground) : []),
+    ...atEachRequest(SINGLE_FAULTS, lock, ground),
+  ];
 };
 
 const serverFaults = ({ topology, voters, canRestartAll }: HuntGround): FaultSpec[] => [

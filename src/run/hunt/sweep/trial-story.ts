@@ -1,9 +1,9 @@
 /** Turns trials into a story. They run one after the other on the same servers and processes. */
 import { mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { contenderNames, type Step, type Story } from '../../../model/scenario.ts';
+import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
 import { can } from '../../../model/topology.ts';
-import type { LockPhase } from '../../../model/trial.ts';
+import { type LockPhase, VICTIM } from '../../../model/trial.ts';
 import type { HuntGround } from '../ground.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 
@@ -19,7 +19,7 @@ export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean =>
 export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGround): Story => {
   const { topology, voters, queues, ownWork } = ground;
   const ttl = trials[0]?.ttl ?? ground.ttl;
-  const contenders = queues ? 3 : 2;
+  const cast = { contenders: queues ? 3 : 2, ...(trials.some(({ trial }) => trial.sibling) && { roles: { [VICTIM]: { askers: 2 } } }) };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
   const warmUp: PlannedTrial = { name: 'warm-up', trial: { phase: ownWork === undefined ? 'waking' : 'working' } };
   const steps = [warmUp, ...trials].map(({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }));
@@ -27,13 +27,13 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGroun
     ...(voters.length > 0 && { servers: { independent: voters.length } }),
     ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' } }),
     workload: {
-      contenders,
+      ...cast,
       ttl,
       hold: [0, 0],
       think: [0, 0],
       retry: [40, 60],
       ...(ground.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
-      ...(ownWork === undefined && { waiting: contenderNames(contenders) }),
+      ...(ownWork === undefined && { waiting: askerNames(cast) }),
     },
     steps,
     recovery: { grants: 1, within: Math.min(ttl, ground.ttl) + 2_000 },

@@ -74,11 +74,13 @@ export class Aftermath {
   }
 
   /** @throws StuckError */
-  async run(): Promise<void> {
+  async run(rival: string): Promise<void> {
     await this.drain();
     // The victim stays alive and idle.
-    await this.take(RIVAL);
-    await this.drain();
+    for (const other of new Set([RIVAL, rival])) {
+      await this.take(other);
+      await this.drain();
+    }
     await this.take(VICTIM);
     await this.#workLong();
     await this.drain();

@@ -1,7 +1,7 @@
 /** The moves of the contenders in a trial: before the victim's phase, during the fault, and after it. */
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
-import { RIVAL, type Trial, VICTIM } from '../../../model/trial.ts';
+import { rivalOf, type Trial, VICTIM } from '../../../model/trial.ts';
 import { type Aftermath, SENT, type Setting } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
@@ -23,7 +23,7 @@ export interface Moves {
   duringFault(trial: Trial): Promise<void>;
   /** Lets what the fault has delayed meet the rival. */
   afterFault(trial: Trial): Promise<void>;
-  aftermath(): Promise<void>;
+  aftermath(trial: Trial): Promise<void>;
 }
 
 interface Stage extends Setting {
@@ -37,11 +37,11 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
   /** How long a holder can stay, if it has just entered. */
   const stay = (wanted: Millis): Millis => (aftermath.renews ? wanted : Math.min(wanted, ttl / 2));
 
-  const rivalMoves = async ({ rival }: Trial, limit: Millis): Promise<void> => {
-    const hasEntered = await cast.take(RIVAL, limit);
-    if (rival !== 'gone' || !hasEntered) return;
-    await cast.leave(RIVAL);
-    await cast.until(() => cast.is(RIVAL, 'idle'), MOMENT);
+  const rivalMoves = async (trial: Trial, limit: Millis): Promise<void> => {
+    const hasEntered = await cast.take(rivalOf(trial), limit);
+    if (trial.rival !== 'gone' || !hasEntered) return;
+    await cast.leave(rivalOf(trial));
+    await cast.until(() => cast.is(rivalOf(trial), 'idle'), MOMENT);
   };
 
   /** Lets a holder that has lost its lock renew it twice, and react. */
@@ -56,23 +56,25 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
   };
 
   return {
-    async prepare({ phase }) {
+    async prepare(trial) {
+      const { phase } = trial;
       await Promise.all(names.map((name) => cast.keep(name)));
       await aftermath.drain();
       await cast.until(() => names.every((name) => cast.is(name, 'idle')), aftermath.patience);
-      if (phase !== 'acquiring') await aftermath.take(phase === 'waiting' || phase === 'waking' ? RIVAL : VICTIM);
+      if (phase !== 'acquiring') await aftermath.take(phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : VICTIM);
       if (phase !== 'waking') return;
       await cast.ask(VICTIM);
       await pause(stay(MOMENT), signal);
     },
 
-    async play({ phase, lasts, fault }) {
+    async play(trial) {
+      const { phase, lasts, fault } = trial;
       if (phase === 'holding') return void (await cast.until(() => !cast.is(VICTIM, 'inside'), 0.9 * ttl));
       if (phase === 'releasing') {
         await cast.leave(VICTIM);
         await cast.until(() => cast.is(VICTIM, 'idle'), aftermath.patience);
       } else {
-        await (phase === 'waking' ? cast.leave(RIVAL) : cast.ask(VICTIM, 'once'));
+        await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(VICTIM, 'once'));
         const wait = fault === undefined && typeof lasts === 'number' ? lasts : stay(0.9 * ttl);
         await cast.until(isVictimDone, phase === 'waiting' ? wait : aftermath.patience);
       }
@@ -84,7 +86,7 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
       const { phase, lasts = 'moment', rival } = trial;
       if (lasts === 'moment') return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
       const holderStays = phase === 'waiting' && aftermath.renews && rival !== 'gone';
-      if (!holderStays) await cast.leave(RIVAL);
+      if (!holderStays) await cast.leave(rivalOf(trial));
       else if (names.includes(FOLLOWER)) await cast.ask(FOLLOWER);
       if (lasts === 'timeouts') await cast.until(isVictimDone, TIMEOUTS);
       else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
@@ -92,17 +94,18 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
       await rivalMoves(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
     },
 
-    async afterFault({ phase, lasts = 'moment' }) {
+    async afterFault(trial) {
+      const { phase, lasts = 'moment' } = trial;
       if (phase === 'holding' && lasts !== 'moment' && aftermath.renews) await renewAgain();
       // A waiter may have to connect again.
-      else if (phase === 'waiting' && cast.is(RIVAL, 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
+      else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
       else await cast.until(isVictimDone, stay(MOMENT));
       if (!cast.is(VICTIM, 'inside')) return;
       await cast.leave(VICTIM);
       await cast.until(() => cast.is(VICTIM, 'idle'), stay(MOMENT));
     },
 
-    aftermath: () => aftermath.run(),
+    aftermath: (trial) => aftermath.run(rivalOf(trial)),
   };
 };
 

@@ -1,5 +1,6 @@
 /** Runs the trials of a story. Each sets a trap, begins the victim's phase, injects its fault when the trap springs, and ends with the aftermath. */
 import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type FaultSpec, type Workload } from '../../../model/scenario.ts';
 import type { TapControl } from '../../../model/trap.ts';
 import { type RequestFault, type Trial, VICTIM } from '../../../model/trial.ts';
@@ -9,7 +10,7 @@ import type { ContenderControl } from '../../faults/contender-control.ts';
 import type { AimableFault } from '../../faults/fault.ts';
 import type { NemesisLog } from '../nemesis-log.ts';
 import type { Watch } from '../watch.ts';
-import { Aftermath, StuckError } from './aftermath.ts';
+import { Aftermath, SENT, StuckError } from './aftermath.ts';
 import { Cast } from './cast.ts';
 import { directedMoves, MOMENT, type Moves, selfDrivenMoves } from './moves.ts';
 import { Traps } from './traps.ts';
@@ -61,7 +62,7 @@ export class Trials {
       if (outcome === 'unproved') return false;
       if (outcome === 'absent') log.milestone(step, 'missed', `${VICTIM} sent no request that the fault fits while ${trial.phase}`);
       else {
-        await this.#moves.aftermath();
+        await this.#moves.aftermath(trial);
         log.milestone(step, 'settled', 'the lock works again');
       }
       return true;
@@ -87,17 +88,29 @@ export class Trials {
     const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
     const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
     if (traps && !fits(fault, sprung)) return 'absent';
+    const cancels = typeof fault !== 'string' && effectsOf(fault.kind).cancels;
+    // A wait can only be cancelled once it has begun.
+    const playsFirst = !traps && cancels && phase === 'waiting';
+    if (playsFirst) await Promise.race([play(), this.#cast.until(() => false, SENT)]);
+    if (cancels && (await this.#hasReturned(trial))) return 'absent';
     if (!(await this.#inject(step, trial, fault, sprung, traps))) return 'unproved';
-    if (!traps) void play();
-    // The contender gets its reply as soon as a fault of the catalogue stands.
-    if (typeof fault !== 'string') await traps?.[Symbol.asyncDispose]();
+    if (!traps && !playsFirst) void play();
+    // The contender gets its reply as soon as a fault of the catalogue stands. A cancellation must reach it before the reply.
+    if (typeof fault !== 'string' && !cancels) await traps?.[Symbol.asyncDispose]();
     await this.#moves.duringFault(trial);
+    if (cancels) await traps?.[Symbol.asyncDispose]();
     const next = trial.next && { phase, fault: trial.next, ...(trial.nodes && { nodes: trial.nodes }) };
     await using nextTraps = next && (await Traps.set(tap, next));
     if (!(await this.#options.heal(step))) return 'unproved';
     if (next && nextTraps) await this.#tryNext(`${step}-next`, next, next.fault, nextTraps);
     await this.#moves.afterFault(trial);
     return 'done';
+  }
+
+  /** Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its last request. */
+  #hasReturned({ phase }: Trial): Promise<boolean> {
+    const over = phase === 'releasing' || phase === 'holding' ? (['idle'] as const) : (['idle', 'inside'] as const);
+    return this.#cast.until(() => this.#cast.is(VICTIM, ...over), SENT / 2);
   }
 
   async #tryNext(step: string, trial: Trial, fault: RequestFault, traps: Traps): Promise<void> {

@@ -4,9 +4,10 @@ import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { type CustomLock, hasLease, isSelfDriven } from '../../../model/custom-lock.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { duration } from '../../../model/phrases.ts';
-import { type FaultSpec, faultsOf, type LockFeature, type Step, type Story } from '../../../model/scenario.ts';
+import { askerNames, type FaultSpec, faultsOf, type LockFeature, type Step, type Story } from '../../../model/scenario.ts';
 import { isSteered } from '../../../model/service.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
+import { SIBLING, VICTIM } from '../../../model/trial.ts';
 import { mayRenew } from '../for-custom-lock.ts';
 import { unfitForService, unfitForSteering } from '../for-service.ts';
 import { expectsOverrun, injects, isExtended, leasesAwaited } from '../story-steps.ts';
@@ -25,6 +26,8 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   }
   const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
   if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
+  if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING))
+    return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
   if (trials.some(({ phase }) => (phase === 'working') !== isSelfDriven(lock.customLock?.traits)))
     return { why: 'has a trial whose phase does not fit: `working` is the only phase of a program with work of its own' };
   if (lock.stores === 'compare' && story.steps.length > 0)

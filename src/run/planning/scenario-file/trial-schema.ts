@@ -20,6 +20,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .optional()
         .describe('A moment (the default), until the lease is over, until the call has ended (timeouts), or milliseconds.'),
       rival: z.enum(['inside', 'gone']).optional().describe('Where c2 is when the fault ends. Default: inside.'),
+      sibling: z.literal(true).optional().describe('The rival is c1/2 in place of c2. The role of c1 needs askers: 2.'),
       next: z.enum(REQUEST_FAULTS).optional().describe("A second fault, for a moment, at c1's next request."),
     })
     .refine(
