@@ -81,7 +81,7 @@ const scorecard = (rounds = 3): void => {
   const firstWithTap = String(git('log', '--diff-filter=A', '--format=%H', '--', 'src/servers/tap-thread.ts')).trim();
   execFileSync('tar', ['-x'], { cwd: folder, input: git('archive', `${firstWithTap}^`) });
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  execFileSync('npm', ['run', '-s', 'build'], { cwd: folder, stdio: 'ignore' });
+  execFileSync('npx', ['vite', 'build'], { cwd: folder, stdio: 'ignore' });
   execFileSync('npx', ['tsx', 'bench/scorecard.ts', folder, String(rounds), 'python', 'single'], { cwd: ROOT, stdio: 'inherit' });
 };
 
