@@ -1,5 +1,5 @@
 /** Builds a history for a test, line by line in file order. It fills in numbers, times and the `end` line. */
-import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind, Removal } from '../model/event.ts';
+import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 
@@ -168,11 +168,7 @@ export class HistoryBuilder {
   }
 
   /** What the servers had for the lock's key: its value by node, or `null`. Its time to live defaults to one second. */
-  observed(
-    nodes: Readonly<Record<string, string | null | { readonly error: string }>>,
-    pttl = 1_000,
-    removed?: Readonly<Record<string, Removal>>,
-  ): this {
+  observed(nodes: Readonly<Record<string, string | null | { readonly error: string }>>, pttl = 1_000): this {
     const looks = Object.entries(nodes).map(([node, look]) => [node, typeof look === 'string' ? { value: look, pttl } : look] as const);
     const from = this.#now + nanos(1);
     return this.line('conductor', {
@@ -181,7 +177,6 @@ export class HistoryBuilder {
       key: KEY,
       from,
       nodes: Object.fromEntries(looks),
-      ...(removed && { removed }),
     });
   }
 

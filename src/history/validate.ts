@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { contractSchema } from '../model/contract.ts';
 import { CHANGES, TOPICS } from '../model/conversation.ts';
-import { type Body, type HistoryEvent, MILESTONES, REMOVALS } from '../model/event.ts';
+import { type Body, type HistoryEvent, MILESTONES } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
@@ -139,7 +139,6 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     key: text,
     from: number,
     nodes: values((value) => value === null || fields({ value: text, pttl: optional(number) })(value) || fields({ error: text })(value)),
-    removed: optional(values(oneOf(...REMOVALS))),
     deadInQueue: optional(list(fields({ contender: text, node: text, entry: text }))),
   }),
   clock: fields({ by: number }),

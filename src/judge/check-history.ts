@@ -9,8 +9,9 @@ import type { Begin, EventOf } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
 import type { Nanos } from '../model/time.ts';
 import type { CheckResult, Finding } from '../model/verdict.ts';
-import { type DiagnosedOverlap, isDiagnosed, mistakeBehind } from './cause/cause.ts';
+import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
 import { Facts } from './cause/facts.ts';
+import { mistakesBehind } from './cause/mistakes.ts';
 import { diagnose } from './cause/without-fault.ts';
 import { createCheckers } from './checkers/catalogue.ts';
 import type { Checker } from './checkers/checker.ts';
@@ -46,7 +47,16 @@ const readersOf = (begin: Begin | undefined) => {
   const narrator = new Narrator(facts);
   const inconclusiveReasons = new InconclusiveReasons(run);
   const conversation = new Conversation(run);
-  for (const { on } of [conversation, facts, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, narrator, inconclusiveReasons])
+  for (const { on } of [
+    conversation,
+    facts,
+    facts.ungrantedEntries,
+    facts.reconnections,
+    passFacts,
+    passFacts.survivedFaults,
+    narrator,
+    inconclusiveReasons,
+  ])
     dispatcher.add(on);
   const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
   return { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons };
@@ -70,7 +80,8 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   for (const checker of checkers) concluded.push(withoutRefutableFindings(checker.conclude(dispatcher.lastAt, concluded), reader.holes));
   // A duty may be proved by a line that is absent, so it needs every line up to the last.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
-  const breaches = isWhole ? breachesIn(conversation.conclude(dispatcher.lastAt)) : [];
+  facts.evidence = isWhole ? conversation.conclude(dispatcher.lastAt) : undefined;
+  const breaches = facts.evidence ? breachesIn(facts.evidence) : [];
   const checks = concluded
     .map((check) => withBreaches(check, breaches))
     .map((check) => ({ ...check, findings: check.findings.map((finding) => diagnose(finding, facts)) }));
@@ -82,9 +93,8 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   );
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
-  // The mistake that caused the overlap comes first.
-  const mistake = overlap && judgement.mistakes?.length && breaches.length === 0 ? mistakeBehind(overlap) : undefined;
-  const mistakes = mistake && { mistakes: [...new Set([mistake, ...(judgement.mistakes ?? [])])] };
+  const findings = checks.flatMap((check) => check.findings);
+  const mistakes = overlap && judgement.mistakes && { mistakes: mistakesBehind(judgement.mistakes, overlap, findings, facts) };
   const judged = { ...judgement, ...mistakes, checks };
   return {
     ...(begin && { begin }),

@@ -42,7 +42,7 @@ export const classOf = (name: BreachName): BreachClass => name.slice(name.indexO
 export const PRECAUTIONS = {
   'no-renewal': 'It does not renew its lease, so longer work loses the lock',
   'no-validity-check': 'It does not check the time that is left, so a late grant lets it enter without a lease',
-  'no-lost-signal': 'It does not tell a holder that has lost the lock, or can no longer renew it',
+  'no-lost-signal': 'It does not stop a holder in time that is cut off or has lost the lock',
 } as const;
 
 export type PrecautionName = keyof typeof PRECAUTIONS;

@@ -329,8 +329,6 @@ export interface Observed {
   /** When the first request was sent; `at` is when the last answer came. */
   readonly from: Nanos;
   readonly nodes: Readonly<Record<string, ObservedKey>>;
-  /** By node: how the value of the previous observation was removed. Missing where the node cannot tell. */
-  readonly removed?: Readonly<Record<string, Removal>>;
   /** What dead contenders have left in the lock's queue. Only where a run looks for it. */
   readonly deadInQueue?: readonly QueueEntry[];
 }
@@ -341,10 +339,6 @@ export interface QueueEntry {
   readonly node: string;
   readonly entry: string;
 }
-
-export const REMOVALS = ['deleted', 'expired', 'evicted', 'flushed', 'overwritten'] as const;
-/** `flushed`: the whole server was emptied. */
-export type Removal = (typeof REMOVALS)[number];
 
 /** What PTTL says of a key without expiry. */
 export const FOR_EVER = -1;

@@ -127,7 +127,7 @@ export interface RunResult {
   readonly inShort?: string;
   /**
    * If the lock failed: the violations that a lock of this kind can avoid, such as `mutual-exclusion:overrun`. Empty if our own lock fails in the same
-   * way. Absent if the history names no such lock. `release` comes first if a deleted key let the second holder in.
+   * way. Absent if the history names no such lock. Broken duties come first.
    */
   readonly mistakes?: readonly string[];
   /** If the lock failed without breaking a duty: the precaution that would have prevented it. */

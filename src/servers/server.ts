@@ -1,6 +1,6 @@
 /** What the conductor can ask a server, of any kind. Methods that only some kinds support are optional. */
 
-import type { ObservedKey, Removal } from '../model/event.ts';
+import type { ObservedKey } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
 import type { Link } from './links/links.ts';
 import type { Runtime } from './runtime/runtime.ts';
@@ -56,8 +56,6 @@ export interface KeyEvent {
   readonly what: string;
 }
 
-export type RemovalCounts = Readonly<Record<Exclude<Removal, 'overwritten'>, number>>;
-
 export interface KeyEvents extends AsyncDisposable {
   /** All events since the start, in order. */
   events(): Promise<readonly KeyEvent[]>;
@@ -92,8 +90,6 @@ export interface Server extends Connection {
   waits?(until: WaitTarget): Promise<number>;
   /** Records what happens to keys from now on. */
   keyEvents?(): Promise<KeyEvents>;
-  /** The number of keys removed since it started, by reason. */
-  removals?(): Promise<RemovalCounts>;
   /** The session that holds a key; undefined if it belongs to another server. */
   session?(key: string): Promise<LockSession | undefined>;
 }

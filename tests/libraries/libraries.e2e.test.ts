@@ -56,7 +56,7 @@ test('@sesamecare-oss/redlock does not, but two waiters can block each other for
 test('@sesamecare-oss/redlock cannot help a holder whose event loop is blocked, and the report names the block', async () => {
   const runs = await conduct('sesamecare.mjs', ['event-loop-block'], [LIMITED]);
   expectRuns(runs, [NOT_SAFE]);
-  expect(runs[0]?.outcome.join(' ')).toMatch(/c1 stood still from .* and its lease ended meanwhile/);
+  expect(runs[0]?.outcome.join(' ')).toMatch(/c1 was paused from .* and its lease ended meanwhile/);
 });
 
 test('redis-semaphore grants an expired lock, and waits for a silent server', async () => {

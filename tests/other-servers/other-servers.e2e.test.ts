@@ -66,14 +66,14 @@ testWith('mariadbd')('MariaDB loses GET_LOCK when its turn comes, and a client t
 
 testWith('mariadbd')('a client of MariaDB that does not reconnect leaves in time', async () => {
   const { expectLast } = await run('crash-restart', [...servers(MARIADBD, 'db'), ...ON_DB], python('mariadb_lock.py'));
-  expectLast('crash-restart', 'holds', /c1 was told that it may have lost the lock/);
+  expectLast('crash-restart', 'holds', /c1's lock reported a possible loss/);
 });
 
 testWith('nats-server')('a key in NATS KV expires under a stopped holder, and its revision protects the data', async () => {
   const options = ['--server', 'nats-server -a {host} -p {port} -js -sd {folder}', '--env', 'NATS_URL=nats://{server}'];
   const { stderr, expectLast } = await run('fenced-holder', options, python('nats_lock.py'));
   expect(stderr).toMatch(/its holder does not renew it/);
-  expectLast('fenced-holder', 'violated', /c1 stood still .* (The data is still right|the resource checks fencing tokens)/);
+  expectLast('fenced-holder', 'violated', /c1 was paused .* (The data is still right|the resource checks fencing tokens)/);
 });
 
 testWith('mariadbd')('a program that knows only its port may fail until its server is ready', async () => {

@@ -43,7 +43,7 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
     expect(others).toMatchObject({ chained: 0, 'split-brain': 0 });
   },
   'pause-holder on redlock': (run) => {
-    expect(explanationOf(run)).toMatch(/c1 stood still from \d+\.\d\d s to \d+\.\d\d s, and its lease ended meanwhile/);
+    expect(explanationOf(run)).toMatch(/c1 was paused from \d+\.\d\d s to \d+\.\d\d s, and its lease ended meanwhile/);
     expect(explanationOf(run)).toMatch(/So c2 rightly got the lock at/);
   },
   // The clock steps by 60 s, and the proof measures that to within a second.
@@ -58,7 +58,7 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
     expect(run.versions['etcd']).toMatch(/^3\.\d+\.\d+/);
     expectRun(run, { verdict: /^3\.4\./.test(run.versions['etcd'] ?? '') ? 'violated' : 'holds' });
     if (run.verdict === 'violated')
-      expect(explanationOf(run)).toMatch(/asked for lock:orders .*, and was told yes .*: its lease had ended/);
+      expect(explanationOf(run)).toMatch(/asked for lock:orders .*, and was granted it .*, but its lease had ended/);
   },
   'late-turn on etcd-one-lease': (run) => {
     expectRun(run, { verdict: 'violated' });

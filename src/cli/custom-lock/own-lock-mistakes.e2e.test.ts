@@ -20,13 +20,13 @@ afterAll(async () => {
 });
 
 it.concurrent.each([
-  ['ignores a refusal', 'baseline', loop(`${SET} >/dev/null`, FREE_OWN), 'split-brain', /entered, but no server had its key/],
+  ['ignores a refusal', 'baseline', loop(`${SET} >/dev/null`, FREE_OWN), 'split-brain', /entered, and no server had granted it the lock/],
   [
     'releases the lock of another holder',
     'late-release',
     loop(UNTIL_OURS, FREE),
     'chained',
-    /c\d released the lock .*, and (deleted c\d's key on redis-1|may have deleted it)/,
+    /c\d deleted orders on redis-1, and the key was c\d's/,
   ],
 ])('a lock that %s', async (_, scenario, script, overlap, why) => {
   const words = ['run', scenario, '--on', 'single', '--ttl', '5000', '--infra', 'local', '--json', '--', 'sh', 'worker.sh'];

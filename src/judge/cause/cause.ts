@@ -10,10 +10,13 @@ import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import { serverFreezes } from '../checkers/hold-ups.ts';
 import { isOneKey } from '../checkers/overlap/overlap-class.ts';
+import { LAG } from '../duties/evidence.ts';
 import type { Facts, KeyTheft } from './facts.ts';
 import { type Failover, failoverBetween } from './failover.ts';
 import { grantedOn, type Holder, holderOf, keyNowhere } from './holder.ts';
 import { type KeyLoss, keyLossOf } from './key-loss.ts';
+import type { Reconnection } from './reconnections.ts';
+import { type Removal, removalsOf } from './removals.ts';
 import type { UngrantedEntry } from './ungranted-entries.ts';
 
 /** A pause that ended this shortly before the end of the lease still explains an overrun. */
@@ -30,6 +33,8 @@ export interface Holders {
   readonly later: Holder;
   /** It decides whether a fault excuses the overlap, also if a mistake of the lock is named as the cause. */
   readonly keyFate: KeyFate | undefined;
+  /** The earlier holder's lock ended with its connection, and it worked on with a new one. */
+  readonly reconnection: Reconnection | undefined;
 }
 
 interface Overrun {
@@ -49,6 +54,7 @@ export type CauseWithGrants =
   | { readonly kind: 'early-release'; readonly at: Nanos }
   | Overrun
   | { readonly kind: 'stolen-key'; readonly theft: KeyTheft }
+  | { readonly kind: 'key-removed'; readonly removals: readonly Removal[] }
   | { readonly kind: 'key-never-set'; readonly observedAt: Nanos }
   /** These two are all that servers with an unknown protocol show. */
   | { readonly kind: 'server-killed'; readonly kill: FaultSpan }
@@ -71,6 +77,8 @@ export const isDiagnosed = (finding: Finding): finding is DiagnosedOverlap => 'c
 
 export const hasHolders = (cause: Cause): cause is CauseWithGrants & Holders => 'earlier' in cause;
 
+export const reconnectionIn = (cause: Cause): Reconnection | undefined => (hasHolders(cause) ? cause.reconnection : undefined);
+
 export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
   const { overlap } = finding;
@@ -78,7 +86,14 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
     hold.grant && holderOf(hold, hold.grant, overlap.leaseEnds.get(hold) ?? hold.grant.leaseEnd, facts);
   const [earlier, later] = [holderIn(overlap.earlier), holderIn(overlap.later)];
   if (!earlier || !later) return causeWithoutGrants(finding, facts);
-  const holders = { earlier, later, keyFate: keyFateOf(earlier, later, facts) };
+  const reconnection = facts.reconnections.of(earlier.hold);
+  const closedAt = reconnection?.closedAt ?? Number.POSITIVE_INFINITY;
+  const holders = {
+    earlier,
+    later,
+    keyFate: keyFateOf(earlier, later, facts),
+    reconnection: closedAt < later.grant.okAt + LAG ? reconnection : undefined,
+  };
   return { ...holders, ...causeWithGrants(finding, holders, facts) };
 };
 
@@ -102,7 +117,7 @@ const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | unde
 
 /** Whether a fault removed the key, or replaced the server that had it. */
 export const wasKeyLostByFault = ({ keyFate }: Holders): boolean =>
-  keyFate !== undefined && (keyFate.kind === 'failover' || keyFate.losses.some(({ how }) => how !== 'gone'));
+  keyFate !== undefined && (keyFate.kind === 'failover' || keyFate.losses.some(({ how }) => how !== 'gone' && how !== 'missed'));
 
 const hasMinority = ({ earlier, later }: Holders): boolean => earlier.votes !== 'enough' || later.votes !== 'enough';
 
@@ -168,7 +183,7 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   return keyFate ?? circumstantialCause(holders, facts);
 };
 
-/** For an overlap in which no server shows what happened to the key. */
+/** For an overlap in which no single server lost the key. */
 const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
   if (facts.run.lock.evidence === 'unseen') {
     const [from, to] = [earlier.grant.okAt, later.grant.okAt];
@@ -177,17 +192,8 @@ const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWi
     const apart = Math.abs(to - from);
     if (apart < AT_ONCE) return { kind: 'race', apart };
   }
+  const removals = removalsOf(earlier.hold, later.grant.okAt, facts.evidence);
+  if (removals.length > 0) return { kind: 'key-removed', removals };
   const observation = keyNowhere([earlier, later], facts);
   return observation ? { kind: 'key-never-set', observedAt: observation.at } : { kind: 'unexplained' };
 };
-
-/** The check whose mistake caused a split brain, if only the overlap shows that mistake. */
-export const mistakeBehind = ({ class: name, cause }: DiagnosedOverlap): 'release' | 'grant' | undefined => {
-  if (name !== 'split-brain' || !hasHolders(cause)) return undefined;
-  const { earlier, later, keyFate } = cause;
-  // A deleted key means a release that did not compare the key's value.
-  if (keyFate?.kind === 'keys-lost' && keyFate.losses.some(wasDeleted)) return 'release';
-  return earlier.votes === 'expired' || later.votes === 'expired' ? 'grant' : undefined;
-};
-
-const wasDeleted = ({ removal, suspects }: KeyLoss): boolean => removal === 'deleted' || (removal === undefined && suspects.length > 0);

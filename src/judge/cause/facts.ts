@@ -3,21 +3,15 @@
 import { type FaultSpan, sourceOf } from '../../history/fault-spans.ts';
 import type { Grant, Hold, Theft } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { EventOf, Outcome } from '../../model/event.ts';
+import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
+import type { Evidence } from '../duties/evidence.ts';
+import { Reconnections } from './reconnections.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
-
-/** A request that may have deleted another contender's key, although no answer shows it. */
-export interface Suspect {
-  readonly contender: string;
-  readonly action: 'release' | 'unanswered-release' | 'rollback';
-  readonly from: Nanos;
-  readonly to: Nanos;
-}
 
 /** A release or an extension that hit another contender's key: the `Theft`s of one request, joined over its nodes. */
 export interface KeyTheft {
@@ -29,12 +23,13 @@ export interface KeyTheft {
   readonly line: number;
 }
 
-/** Until there is something to explain, only this many observations and suspects are kept. So a long, healthy run needs no more memory than a short one. */
+/** Until there is something to explain, only this many observations are kept. So a long, healthy run needs no more memory than a short one. */
 const RECENT = 5_000;
 
 export class Facts {
   readonly run: RunState;
   readonly ungrantedEntries: UngrantedEntries;
+  readonly reconnections: Reconnections;
   readonly promotions: EventOf<'milestone'>[] = [];
   readonly observations: EventOf<'observed'>[] = [];
   readonly keyThefts: KeyTheft[] = [];
@@ -42,15 +37,17 @@ export class Facts {
   readonly detentions: EventOf<'gate'>[] = [];
   /** Holds that the test prolonged until another contender had entered. */
   readonly prolonged = new WeakSet<Hold>();
+  /** What the tap has recorded. It is set after the last line, if the history is whole. */
+  evidence: Evidence | undefined;
   /** Contenders that the test keeps in the critical section now. */
   readonly #detained = new Set<string>();
-  readonly #suspects: Suspect[] = [];
   #hasIncident = false;
   #hasRenewed = false;
 
   constructor(run: RunState) {
     this.run = run;
     this.ungrantedEntries = new UngrantedEntries(run);
+    this.reconnections = new Reconnections(run);
   }
 
   readonly on: Handlers = {
@@ -62,6 +59,9 @@ export class Facts {
     closed: ({ grant }) => {
       if (grant) this.#hasRenewed ||= grant.extensions.length > 0 || (grant.keyLiveAt ?? 0) > grant.firstLeaseEnd;
     },
+    change: ({ what, by, key }) => {
+      this.#hasRenewed ||= what === 'renewed' && this.run.holds.open(key).some(({ contender }) => processOf(contender) === by);
+    },
     lost: () => {
       this.#hasIncident = true;
     },
@@ -70,22 +70,13 @@ export class Facts {
     },
     death: ({ contender }) => this.#detained.delete(contender),
     stolen: (theft, line) => this.#stolen(theft, line),
-    'fail acquire': (event) => {
-      // A lock that asks several nodes must undo what some of them granted.
-      const { answers = [] } = event;
-      if (answers.length > 1 || answers.some(({ said }) => said === 'granted')) this.#suspect(event, 'rollback');
-    },
-    'ok release': (event) => this.#released(event),
-    'info release': (event) => this.#suspect(event, 'unanswered-release'),
     milestone: (event) => {
       if (event.what === 'promoted') this.promotions.push(event);
     },
-    observed: (event) => this.#keep(this.observations, event),
+    observed: (event) => {
+      if (this.observations.push(event) >= 2 * RECENT && !this.#hasIncident) this.observations.splice(0, RECENT);
+    },
   };
-
-  #keep<T>(facts: T[], fact: T): void {
-    if (facts.push(fact) >= 2 * RECENT && !this.#hasIncident) facts.splice(0, RECENT);
-  }
 
   #exitGate(event: EventOf<'gate'>): void {
     if (event.state === 'passed') this.#detained.delete(event.writer);
@@ -93,19 +84,6 @@ export class Facts {
       this.#detained.add(event.writer);
       this.detentions.push(event);
     }
-  }
-
-  #released(event: EventOf<'ok'>): void {
-    const open = this.run.holds.open(event.key);
-    const isHolder = open.some(
-      ({ contender, incarnation, grant }) => grant && contender === event.writer && incarnation === event.incarnation,
-    );
-    // Recorded answers show whose key it was, unless another contender was granted the lock during the release.
-    if (!isHolder && (!event.answers?.length || open.length > 0)) this.#suspect(event, 'release');
-  }
-
-  #suspect({ writer, at }: Outcome, action: Suspect['action']): void {
-    this.#keep(this.#suspects, { contender: writer, action, from: this.run.holds.endedOperation?.event.at ?? at, to: at });
   }
 
   #stolen({ owner: victim, node, at }: Theft, line: number): void {
@@ -147,10 +125,5 @@ export class Facts {
         nodes.length > 0 &&
         (effectsOf(kind).handsOver ? injectAt <= to && healedAt >= from : [injectAt, provedAt, healAt, healedAt].some(isWithin)),
     );
-  }
-
-  /** Requests that may have removed a key between `from` and `to`. */
-  suspectsBetween(from: Nanos, to: Nanos): readonly Suspect[] {
-    return this.#suspects.filter((suspect) => suspect.to > from && suspect.from < to);
   }
 }

@@ -1,29 +1,29 @@
 /** Finds out why a node lost a holder's key during its lease. */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
-import type { Removal } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
-import type { Facts, Suspect } from './facts.ts';
+import type { Facts } from './facts.ts';
 import { grantedOn, type Holder, hasKey } from './holder.ts';
+import { type Removal, removalsOf } from './removals.ts';
 
 /**
  * `restarted`: the node restarted without the key. `stepped`, `reset`: the key expired because a fault moved the node's wall clock, or moved it back.
  * `replaced`: meanwhile another server was the primary, and this one took over its keys.
- * `gone`: no fault explains the loss, and no contender's request is recorded as its cause.
+ * `missed`: the key expired because an extension had missed the node. `gone`: no fault explains the loss.
  */
 export interface KeyLoss {
   readonly node: string;
-  readonly how: 'restarted' | 'stepped' | 'reset' | 'replaced' | 'gone';
+  readonly how: 'restarted' | 'stepped' | 'reset' | 'replaced' | 'missed' | 'gone';
   readonly at: Nanos;
-  /** Contenders that may have removed a key that is `gone`. */
-  readonly suspects: readonly Suspect[];
-  /** How it was removed, according to the server's own counters. */
+  /** How a key that is `gone` was removed, if the node was watched. */
   readonly removal?: Removal | undefined;
 }
 
 /** Call it for a node that had the key once, and had lost it at `until`. */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
+  const removal = removalsOf(earlier.hold, until, facts.evidence).find((one) => one.node === node);
+  if (removal?.by !== undefined) return { node, how: 'gone', at: removal.at, removal };
   const hadIt = lastSeen(node, earlier, until, facts);
   // The first event after the last observation of the key removed it.
   const [first] = facts.faults
@@ -31,11 +31,10 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
     .flatMap((fault) => removalEventsOf(fault).filter(({ from, to }) => from < until && to > hadIt))
     .map(({ how, reportedAt }) => ({ how, at: Math.max(reportedAt, hadIt) }))
     .toSorted((one, other) => one.at - other.at);
-  if (first) return { node, ...first, suspects: [] };
+  if (first) return { node, ...first };
   const replaced = replacedAt(node, hadIt, until, facts);
-  if (replaced !== undefined) return { node, how: 'replaced', at: replaced, suspects: [] };
-  const removal = removalOf(node, earlier, hadIt, facts) ?? (leaseEndOn(node, earlier, until) <= until ? 'expired' : undefined);
-  return { node, how: 'gone', at: hadIt, suspects: facts.suspectsBetween(hadIt, until), removal };
+  if (replaced !== undefined) return { node, how: 'replaced', at: replaced };
+  return { node, how: !removal && leaseEndOn(node, earlier, until) <= until ? 'missed' : 'gone', at: hadIt, removal };
 };
 
 /** The end of the lease on a node that an extension has missed; otherwise `Infinity`. */
@@ -48,12 +47,6 @@ const leaseEndOn = (node: string, { grant: { extensions, firstLeaseEnd } }: Hold
 const replacedAt = (node: string, from: Nanos, until: Nanos, { promotions }: Facts): Nanos | undefined => {
   const back = promotions.findLast((one) => one.node === node && one.at > from && one.at <= until);
   return back && promotions.findLast((one) => one.node !== node && one.at > from && one.at < back.at)?.at;
-};
-
-/** The first observation without the key says how it was removed. */
-const removalOf = (node: string, { grant }: Holder, hadIt: Nanos, { observations }: Facts): Removal | undefined => {
-  const [last, next] = observations.filter(({ key, from, nodes }) => key === grant.key && from >= hadIt && node in nodes);
-  return last && hasKey(last, node, grant.token) ? next?.removed?.[node] : undefined;
 };
 
 /** An event that may have removed the key at some time between `from` and `to`. */

@@ -2,7 +2,7 @@
 
 import type { PrecautionName } from '../../model/duty.ts';
 import type { CheckResult, RunResult } from '../../model/verdict.ts';
-import type { Cause, DiagnosedOverlap } from '../cause/cause.ts';
+import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { precautionBehind } from '../cause/precaution.ts';
 import { leadingMistake } from '../verdict/leading-mistake.ts';
@@ -23,6 +23,8 @@ const precautionAdvice = (precaution: PrecautionName, { run: { lock } }: Facts):
 };
 
 const ONLY_ITS_OWN = 'Release and renew the lock only while it is yours: compare the owner and change the key in one request.';
+
+const NO_RECONNECTION = 'The lock ends with its connection. Stop the work when that connection ends, and do not reconnect silently.';
 
 /** Only causes that the history proves. */
 const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
@@ -53,6 +55,7 @@ export const remedyOf = (
   const mistake = leadingMistake(mistakes);
   if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
   const explained = overlap && mistake === `${overlap.check}:${overlap.class}` ? overlap : undefined;
+  if (explained && reconnectionIn(explained.cause)) return { advice: NO_RECONNECTION };
   const precaution = mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);
   if (precaution) return { precaution, advice: precautionAdvice(precaution, facts) };
   const advice = explained ? CAUSE_ADVICE[explained.cause.kind] : checkAdvice(mistake, checks);

@@ -21,7 +21,7 @@ export const describeLateGrant = (holder: Holder, narrator: Narrator): string =>
   const { contender, key, start, okAt, firstLeaseEnd } = holder.grant;
   if (firstLeaseEnd > okAt) return describeGrant(holder, narrator);
   const { at } = narrator;
-  return `${contender} asked for ${key} ${at(start)}, and was told yes ${at(okAt)}: its lease had ended ${at(firstLeaseEnd)}.`;
+  return `${contender} asked for ${key} ${at(start)}, and was granted it ${at(okAt)}, but its lease had ended ${at(firstLeaseEnd)}.`;
 };
 
 /** Explains a long hold that the test caused. Long work with a running lease is no mistake, so the test did not cause the overlap. */

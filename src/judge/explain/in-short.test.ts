@@ -23,7 +23,7 @@ it('says where no lock with a lease would have helped', async () => {
   const late = ' So c2 rightly got the lock at 1.51 s.';
   const stood = overrun().line('c1', { type: 'gap', from: nanos(100), to: nanos(1_200), cpu: 0 });
   expect(await short(both(stood))).toBe(
-    `c1 stood still from 0.10 s to 1.20 s, and its lease ended meanwhile.${late} No lock with a lease survives this by itself.`,
+    `c1 was paused from 0.10 s to 1.20 s, and its lease ended meanwhile.${late} No lock with a lease survives this by itself.`,
   );
   expect(await short(both(overrun()))).toBe(`c1 stayed inside after its lease had ended.${late}`);
 });
@@ -55,7 +55,7 @@ it("leaves out an accepted overrun, if its holder also deleted another's key", a
 
 it('does not call a contender with an expired grant a holder', async () => {
   const story = new HistoryBuilder({ ttl: 1_000 }).acquireAndEnter('c1', { took: 1_400 }).refused('c3').acquireAndEnter('c2');
-  expect(await short(both(story))).toMatch(/^c1 asked for lock:orders at .*, and was told yes at .*: its lease had ended at /);
+  expect(await short(both(story))).toMatch(/^c1 asked for lock:orders at .*, and was granted it at .*, but its lease had ended at /);
 });
 
 it('leaves out the earlier grant', async () => {
@@ -82,25 +82,7 @@ it('names only the contender that entered without a key', async () => {
     .wait(50)
     .line('c1', { type: 'exit', op, key: KEY })
     .exitAndRelease('c2');
-  expect(await short(story)).toBe('c1 entered, but no server had its key: it ignored a refusal, or its key was lost at once.');
-});
-
-it('suspects a release during an entry without a key', async () => {
-  const nodes = ['redis-1'];
-  const story = new HistoryBuilder({ ttl: 10_000, nodes }).refused('c3').acquireAndEnter('c2', { nodes }).exit('c2');
-  const [release, op] = [story.invoke('c2', 'release', { token: 'c2' }), story.invoke('c1', 'acquire')];
-  const since = story.now;
-  story
-    .wait(5)
-    .line('c1', { type: 'info', op, f: 'acquire', key: KEY, reason: 'no server has its key', since })
-    .line('c1', { type: 'enter', op, key: KEY })
-    .line('c2', { type: 'ok', op: release, f: 'release', key: KEY })
-    .acquireAndEnter('c3', { nodes })
-    .line('c1', { type: 'exit', op, key: KEY })
-    .exitAndRelease('c3');
-  expect(await short(story)).toBe(
-    'c1 entered, but no server had its key: it ignored a refusal, or c2 released the lock at that time, and may have deleted it.',
-  );
+  expect(await short(story)).toBe('c1 entered, but no server had its key. The history does not show whether it was ever granted the lock.');
 });
 
 it('is absent without an overlap', async () => {

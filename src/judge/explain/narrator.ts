@@ -31,7 +31,7 @@ export class Narrator {
   readonly time = (moment: Nanos): string => `${(Math.max(0, moment - (this.#start ?? 0)) / 1e9).toFixed(2)} s`;
 
   /** `at 0.71 s`. */
-  readonly at = (moment: Nanos): string => (moment < (this.#start ?? 0) ? 'before anybody wanted the lock' : `at ${this.time(moment)}`);
+  readonly at = (moment: Nanos): string => (moment < (this.#start ?? 0) ? 'before the first attempt' : `at ${this.time(moment)}`);
 
   /** `redis-3 and redis-4`, `all 5 nodes`. */
   readonly nodes = (names: readonly string[]): string =>

@@ -2,9 +2,11 @@
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
+import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { duration, list } from '../../model/phrases.ts';
+import { duration } from '../../model/phrases.ts';
 import { millis, type Nanos } from '../../model/time.ts';
+import type { Finding } from '../../model/verdict.ts';
 import {
   type Cause,
   type CauseWithGrants,
@@ -15,10 +17,12 @@ import {
 } from '../cause/cause.ts';
 import type { KeyTheft } from '../cause/facts.ts';
 import type { Holder } from '../cause/holder.ts';
+import { removalsOf } from '../cause/removals.ts';
 import type { UngrantedEntry } from '../cause/ungranted-entries.ts';
+import type { Overlap } from '../checkers/hold-findings.ts';
 import { describeFailover } from './failover.ts';
 import { describeDetention, describeGrant, describeLateGrant, describeMinority, got } from './holder.ts';
-import { describeKeyLosses } from './key-loss.ts';
+import { describeKeyLosses, describeRemovals } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
 import { describeSelfDriven } from './self-driven.ts';
 import { describeServiceOverlap } from './service.ts';
@@ -43,13 +47,36 @@ export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator):
   return pausedPastLease ? [...sequel, 'No lock with a lease survives this by itself.'] : sequel;
 };
 
+/** For an overlap that follows from a broken duty. A failover is the only other cause that adds to it. */
+export const describeBreachedOverlap = (
+  { overlap: { inside, entering }, cause }: DiagnosedOverlap,
+  breach: Finding,
+  narrator: Narrator,
+): string[] => {
+  if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
+  const result = `${entering.contender} entered ${narrator.at(entering.enterAt)}, while ${inside.contender} had been inside since ${narrator.time(inside.enterAt)}.`;
+  return [breach.text, `So ${result}`];
+};
+
 const describeEarlierGrant = ({ kind, earlier }: CauseWithGrants & Holders, narrator: Narrator): string => {
   if (kind === 'early-release') return `${got(earlier, narrator)}.`;
   return kind === 'expired-grant' ? describeLateGrant(earlier, narrator) : describeGrant(earlier, narrator);
 };
 
 /** What happened after the earlier grant. */
-const describeSequel = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holders, narrator: Narrator): string[] => {
+const describeSequel = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holders, narrator: Narrator): string[] => [
+  ...describeCause(finding, cause, narrator),
+  ...describeReconnection(cause, narrator),
+];
+
+const describeReconnection = ({ earlier: { hold }, reconnection }: Holders, { at }: Narrator): string[] =>
+  reconnection
+    ? [
+        `${hold.contender}'s connection ended ${at(reconnection.closedAt)}. It opened a new one ${at(reconnection.reopenedAt)}, and worked on.`,
+      ]
+    : [];
+
+const describeCause = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holders, narrator: Narrator): string[] => {
   const { earlier, later } = cause;
   const { at } = narrator;
   const detention = finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
@@ -61,7 +88,12 @@ const describeSequel = (finding: DiagnosedOverlap, cause: CauseWithGrants & Hold
     case 'early-release':
       return [`${earlier.grant.contender} released the lock ${at(cause.at)}, and stayed inside.`, rightlyGotIt];
     case 'overrun':
-      return [...describeServerFreeze(cause, narrator), describeOverrun(cause, narrator), rightlyGotIt];
+      return [
+        ...describeServerFreeze(cause, narrator),
+        ...describeOverrun(cause, narrator),
+        rightlyGotIt,
+        ...describeLateSignal(cause, narrator),
+      ];
     case 'undetermined':
       return [describeGrant(later, narrator), 'The history does not show whether the lock or its user was at fault.'];
     case 'one-key':
@@ -87,9 +119,11 @@ const describeSequel = (finding: DiagnosedOverlap, cause: CauseWithGrants & Hold
     case 'server-killed':
       return [...detention, ...describeKill(cause.kill, earlier.grant, later.grant, narrator), gotItToo];
     case 'race':
-      return [...detention, `Both were told yes within ${duration(millis(cause.apart))}, so their requests probably raced.`, gotItToo];
+      return [...detention, gotItToo, `The two grants came within ${duration(millis(cause.apart))} of each other.`];
+    case 'key-removed':
+      return [...detention, ...describeRemovals(cause.removals, earlier.grant.contender, narrator), gotItToo];
     case 'key-never-set':
-      return [...detention, gotItToo, `No server had the key ${at(cause.observedAt)}: nothing kept anybody out.`];
+      return [...detention, gotItToo, `No server had the key ${at(cause.observedAt)}, so nothing kept the others out.`];
     case 'unexplained':
       return [...detention, gotItToo, 'The history does not show why the lock was free.'];
   }
@@ -102,25 +136,37 @@ const describeServerFreeze = ({ earlier, serverFreeze }: CauseOfKind<'overrun'>,
   return [`${earlier.grant.contender} could not renew its lock while ${nodes(serverFreeze.nodes)} froze, from ${time(injectAt)} ${until}.`];
 };
 
-const describeOverrun = ({ earlier, lostAt, holderPause }: CauseOfKind<'overrun'>, narrator: Narrator): string => {
-  if (!holderPause) return describeLongHold(earlier, lostAt, narrator);
+const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): string[] => {
+  const { earlier, later, lostAt, holderPause } = cause;
+  // The end of a lease is already known from the grant.
+  const removals = removalsOf(earlier.hold, later.grant.okAt, narrator.facts.evidence).filter(
+    ({ what }) => what !== 'expired' || !Number.isFinite(earlier.leaseEnd),
+  );
+  const ends = describeRemovals(removals, earlier.grant.contender, narrator);
+  return holderPause ? [describePause(cause, holderPause, narrator), ...ends] : [...ends, describeLongHold(earlier, lostAt, narrator)];
+};
+
+const describeLateSignal = ({ earlier: { hold }, later }: CauseOfKind<'overrun'>, { at }: Narrator): string[] =>
+  hold.lossReported && hold.endAt > later.grant.okAt ? [`${hold.contender}'s lock reported the loss only ${at(hold.endAt)}.`] : [];
+
+const describePause = ({ earlier, lostAt }: CauseOfKind<'overrun'>, holderPause: EventOf<'gap'>, narrator: Narrator): string => {
   const { contender, okAt, firstLeaseEnd } = earlier.grant;
-  const paused = `${contender} stood still from ${narrator.time(Math.max(holderPause.from, okAt))} to ${narrator.time(holderPause.to)}`;
+  const paused = `${contender} was paused from ${narrator.time(Math.max(holderPause.from, okAt))} to ${narrator.time(holderPause.to)}`;
   if (!Number.isFinite(firstLeaseEnd)) return `${paused}, and lost the lock meanwhile.`;
   return holderPause.to >= lostAt ? `${paused}, and its lease ended meanwhile.` : `${paused}, and was still inside when its lease ended.`;
 };
 
 /** Explains an overrun without a pause. */
-const describeLongHold = ({ hold, grant }: Holder, lostAt: Nanos, { facts, at, time }: Narrator): string => {
+const describeLongHold = ({ hold, grant }: Holder, lostAt: Nanos, { facts, time }: Narrator): string => {
   const { contender, firstLeaseEnd, start, extensions } = grant;
   const { hiddenLease, evidence } = facts.run.lock;
   const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
-  if (hold.lossReported && hold.endAt > lostAt) return `${contender} was told ${at(hold.endAt)} that it had lost the lock.`;
   if (hiddenLease !== undefined)
     return `It was asked for a lease of ${duration(millis(hiddenLease))}, the work took ${work}, and nothing renewed it.`;
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
   if (!Number.isFinite(firstLeaseEnd)) return `${contender} stayed inside after its key had gone.`;
-  if (hold.end !== 'exit' || facts.wasHit(contender, lostAt)) return `${contender} stayed inside after its lease had ended.`;
+  if (hold.end !== 'exit' || hold.lossReported || facts.wasHit(contender, lostAt))
+    return `${contender} stayed inside after its lease had ended.`;
   const renewal = extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < lostAt);
   return renewal
     ? `Its work took ${work}, and nothing renewed the lease after ${time(renewal.sentAt)}.`
@@ -140,14 +186,14 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
     case 'late-entry':
       return [
         narrator.facts.wasHit(contender, overlap.entering.enterAt)
-          ? `${contender} asked for the lock, was held up, and entered when its lease was over: nothing checked whether time was left.`
-          : `${contender} got the lock, and began its work when the lease was over: nothing checked whether time was left.`,
+          ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
+          : `${contender} got the lock, and began its work after the lease had ended.`,
         `By then ${overlap.later.contender} rightly had the lock.`,
       ];
     case 'error-as-grant':
       return [`${cause.contender} entered ${describeUngranted(cause.entry)}: it treats an error as a grant.`];
     case 'entry-without-key':
-      return [`${cause.contender} entered, but no server had its key: ${describeMissingKey(cause, narrator)}`];
+      return [`${cause.contender} entered, but no server had its key.`, ...describeMissingKey(cause, overlap, narrator)];
     case 'unrecorded':
       return ['The history does not say how they got the lock, so the reason is not known.'];
   }
@@ -170,15 +216,16 @@ const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean => {
   return !servers.isReplicatedQuorum && (servers.needs === 'primary' || losesKeys === true || movesNodeClock === true);
 };
 
-const describeMissingKey = ({ contender, from, to }: CauseOfKind<'entry-without-key'>, { facts }: Narrator): string => {
+const describeMissingKey = (
+  { contender, from, to }: CauseOfKind<'entry-without-key'>,
+  { inside, entering }: Overlap,
+  narrator: Narrator,
+): string[] => {
+  const { facts } = narrator;
+  const removals = removalsOf(inside.contender === contender ? inside : entering, to, facts.evidence);
+  if (removals.length > 0) return describeRemovals(removals, contender, narrator);
   const change = facts.changeOfServers(from, to);
-  if (change && mayLoseGrants(change, facts.run))
-    return `"${change.words}" was under way, and what a server grants in that moment may be lost.`;
-  const releasing = new Set(facts.suspectsBetween(from, to).map((suspect) => suspect.contender));
-  releasing.delete(contender);
-  const lost = change ? `its lease ended during "${change.words}"` : 'its key was lost at once';
-  if (releasing.size === 0) return `it ignored a refusal, or ${lost}.`;
-  const released = `${list([...releasing].toSorted())} released the lock at that time, and may have deleted it.`;
-  // A lock that deleted another holder's key elsewhere in this run does so here too.
-  return facts.keyThefts.some(({ extended }) => !extended) ? released : `it ignored a refusal, or ${released}`;
+  return change && mayLoseGrants(change, facts.run)
+    ? [`"${change.words}" was under way, in which a server can lose a grant.`]
+    : ['The history does not show whether it was ever granted the lock.'];
 };

@@ -17,7 +17,8 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   const [grants, holds, contended] = [value('coverage', 'grants'), value('mutual-exclusion', 'holds'), value('coverage', 'contended')];
   const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   if (shown) return [`${plural(grants, 'grant')}. ${shown.text}${shown.why === undefined ? '' : ` That does not count: ${shown.why}.`}`];
-  if (grants === 0) return [`${plural(holds, 'hold')}, and never two at once. The history does not say who else wanted the lock.`];
+  if (grants === 0)
+    return [`${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other contenders.`];
   if (facts.run.begin.witness) return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
   if (facts.run.lock.evidence === 'self-driven')
     return [`${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another copy was at work meanwhile.`];
@@ -31,10 +32,12 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   const kills = survivedKills(passFacts, facts);
   const refusal = kills ? undefined : refusals.at(-1);
   return [
-    `${plural(grants, 'grant')}, and never two inside at once. Others asked for the lock ${plural(contended, 'time')} while somebody was inside.`,
+    `${plural(grants, 'grant')}, and never two inside at once. Others asked for the lock ${plural(contended, 'time')} while it was held.`,
     ...(survived && survived.attempts > 0 ? describeSurvivedFault(survived, narrator) : []),
     ...(refusal ? describeRefusal(refusal, narrator) : []),
-    ...(leftInTime ? [`${leftInTime.contender} was told that it may have lost the lock, and left ${at(leftInTime.endAt)}.`] : []),
+    ...(leftInTime
+      ? [`${leftInTime.contender}'s lock reported a possible loss, and ${leftInTime.contender} left ${at(leftInTime.endAt)}.`]
+      : []),
     ...(kills ? describeSurvivedKills(kills, passFacts, facts) : []),
     ...(blocked ? describeBlockedQueue(blocked, narrator) : []),
   ];
@@ -47,7 +50,7 @@ const describeBlockedQueue = ({ entries, from, to }: BlockedQueue, { at }: Narra
 
 const describeRefusal = ({ at, detail }: EventOf<'milestone'>, { facts }: Narrator): string[] => {
   const fault = facts.faults.findLast(({ injectAt }) => injectAt < at);
-  return [`${fault ? `After "${fault.words}" ` : ''}${detail}, so there was no holder who could lose it.`];
+  return [`${fault ? `After "${fault.words}" ` : ''}${detail}, so no holder could lose it.`];
 };
 
 const describeSurvivedFault = (survived: SurvivedFault, narrator: Narrator): string[] => {

@@ -27,7 +27,7 @@ export const describeTestData = (overlap: Finding, checks: readonly CheckResult[
       `The data is still right: ${plural(Number(rolledBack), 'late request')} had no effect, because the transaction had ended with the lock.`,
     ];
   if (stores && Number(indeterminate) > 0)
-    return [`Of ${plural(Number(indeterminate), 'update')} nobody knows whether it was stored: COMMIT got no answer.`];
+    return [`${plural(Number(indeterminate), 'update')} may or may not be stored, because COMMIT got no answer.`];
   if (Number(acknowledged) === 0) return [];
   if (stores) return ['No update was lost.'];
   const tokensRise = checks.some(({ name, verdict }) => name === 'fencing' && verdict === 'pass');

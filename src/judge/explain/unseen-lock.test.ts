@@ -47,7 +47,7 @@ const nextHolder = (run: Run, after: number): Promise<string> =>
   run.exitAndRelease('c1').wait(after).holds('c2').exitAndRelease('c2').judged();
 
 it('passes only if clients have shown that the servers were ready', async () => {
-  expect(await nextHolder(crashed().waits('c2'), 100)).toMatch(/^holds .*Somebody held the lock when a went down/);
+  expect(await nextHolder(crashed().waits('c2'), 100)).toMatch(/^holds .*The lock was held when a went down/);
   expect(await nextHolder(crashed().refused('c2').waits('c2'), 5_000)).toMatch(/^holds/);
   expect(await nextHolder(crashed().waits('c2'), 5_000)).toMatch(/^inconclusive .*nothing showed that the servers were ready/);
   expect(await nextHolder(crashed().refused('c2').up('crash', 'a').waits('c2'), 5_000)).toMatch(/^inconclusive/);
@@ -68,7 +68,7 @@ it.each([
   ['and came back without the lock of c1', crashed().up('crash', 'a')],
   ['or its lease ended without a renewal', crashed().wait(19_000)],
   ['Only a ran when c1 got the lock', new Run().down('alone', 'b', 'c').holds('c1').down('crash', 'a').up('alone', 'b', 'c')],
-  ['their requests probably raced', new Run().holds('c1')],
+  ['The two grants came within', new Run().holds('c1')],
 ])('explains two holders: %s', async (why, run) => {
   expect(await run.holds('c2').exitAndRelease('c2').exitAndRelease('c1').judged()).toMatch(new RegExp(`^violated .*${why}`));
 });

@@ -41,9 +41,7 @@ export const describeKill = (kill: FaultSpan, earlier: Grant, later: Grant, { fa
     ];
   if (session !== undefined && mayHaveExpired(later.okAt - earlier.okAt, session))
     return [`${wentDown}.`, `Either the lock of ${contender} was lost then, or its lease ended without a renewal. ${contender} worked on.`];
-  return [
-    `${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`} without the lock of ${contender}, unless a client removed or ignored it.`,
-  ];
+  return [`${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`} without the lock of ${contender}.`];
 };
 
 /** The kills that tested a lock which then passed, as lists of nodes. */
@@ -76,9 +74,7 @@ export const describeSurvivedKills = (kills: SurvivedKills, { leftInTime }: Pass
   const { session } = facts.run.begin;
   const sentences: string[] = [];
   if (withHolder.length > 0)
-    sentences.push(
-      `Somebody held the lock when ${list(withHolder.flat())} went down${withHolder.length > 1 ? ', one after another' : ''}.`,
-    );
+    sentences.push(`The lock was held when ${list(withHolder.flat())} went down${withHolder.length > 1 ? ', one after another' : ''}.`);
   if (grantedAlone.length > 0)
     sentences.push(
       `${list(grantedAlone)} granted the lock while the other servers were down. Unless they share their storage, this pass may be luck: repeat it with --trials 5.`,

@@ -51,7 +51,7 @@ describe('two holders under Sentinel', () => {
       'c1 got lock:orders on redis-6 at 0.20 s. Its lease ran to 10.20 s. ' +
         'Replication was cut at 0.10 s, so the key never reached redis-7. redis-6 went down at 0.31 s. ' +
         'redis-7 became the primary without the key. ' +
-        'Nobody else got in before c1 left at 5.31 s, but its lock did not keep them out. ' +
+        'No other contender entered before c1 left at 5.31 s, but its lock did not keep them out. ' +
         'redis-7 had a key lock:orders for 2.0 s that nobody was granted.',
     );
   });
@@ -117,7 +117,7 @@ describe('two holders under Sentinel', () => {
       .refused('c3')
       .wait(500)
       .acquireAndEnter('c2', { nodes: ['redis-7'] });
-    expect(await why(both(story))).toContain('Replication was cut before anybody wanted the lock, so the key never reached redis-7.');
+    expect(await why(both(story))).toContain('Replication was cut before the first attempt, so the key never reached redis-7.');
   });
 });
 
@@ -161,7 +161,7 @@ describe('two holders with a majority each', () => {
 
   it('a node that was back before it granted has forgotten nothing by that', async () => {
     const story = restarted(quorum().refused('c3'), 'redis-3').wait(10).acquireAndEnter('c1', { nodes: VOTES }).wait(50);
-    expect(await taken(story)).toContain("c1's key disappeared from redis-3. No fault removed it, and no contender says that it did.");
+    expect(await taken(story)).toContain("c1's key disappeared from redis-3. The history does not show why.");
   });
 
   it('a clock jumped', async () => {
@@ -196,7 +196,7 @@ describe('two holders with a majority each', () => {
     expect(await taken(story, ['redis-5'])).toContain('no majority. It had waited 12 s for redis-5, longer than a lease');
   });
 
-  it('an extension had missed the node, so that no failed attempt is suspected', async () => {
+  it('an extension had missed the node', async () => {
     const story = held().wait(6_000);
     const answers = VOTES.map((node) => ({ node, said: node === 'redis-3' ? 'timeout' : '1', at: story.now }) as const);
     story.line('c1', { type: 'ok', op: story.invoke('c1', 'extend', { token: 'c1' }), f: 'extend', key: KEY, answers });
@@ -215,51 +215,8 @@ describe('two holders with a majority each', () => {
       answers: [{ node: 'redis-3', said: 'granted', at: 0 }],
     });
     const text = await taken(undone, ['redis-3', 'redis-4']);
-    expect(text).toContain("c1's key disappeared from redis-3. c3 undid a failed attempt at that time, and may have deleted it.");
+    expect(text).toContain("c1's key disappeared from redis-3. The history does not show why.");
     expect(text).not.toContain('no majority');
-  });
-
-  it.each([
-    ['expired', "c1's key expired on redis-3, though its lease was to run on."],
-    ['evicted', "c1's key was evicted from redis-3: the server was out of memory, and its policy lets it drop keys."],
-    ['flushed', "A FLUSHALL or FLUSHDB emptied redis-3, and c1's key was gone."],
-    ['overwritten', "c1's key on redis-3 was overwritten, though nobody had released it."],
-    ['deleted', "c1's key was deleted from redis-3. No fault removed it, and no contender says that it did."],
-  ] as const)('a key was %s', async (way, sentence) => {
-    const story = held()
-      .observed({ 'redis-3': 'c1' })
-      .wait(10)
-      .acquireAndEnter('c2', { nodes: FIVE.slice(2) })
-      .observed({ 'redis-3': 'c2' }, 1_000, { 'redis-3': way });
-    expect(await why(both(story))).toContain(sentence);
-  });
-
-  it('a key disappeared, and a failed attempt may have taken it', async () => {
-    const story = held();
-    const op = story.invoke('c3', 'acquire');
-    const answers = FIVE.map((node) => ({ node, said: 'refused', at: story.now }) as const);
-    story.line('c3', { type: 'fail', op, f: 'acquire', key: KEY, reason: '0 of 5', answers });
-    expect(await taken(story)).toContain(
-      "c1's key disappeared from redis-3. c3 undid a failed attempt at that time, and may have deleted it.",
-    );
-  });
-
-  it('a key disappeared during both a failed attempt and a late release', async () => {
-    const story = held();
-    const release = story.invoke('c4', 'release');
-    const answers = FIVE.map((node) => ({ node, said: 'refused', at: story.now }) as const);
-    story.line('c3', { type: 'fail', op: story.invoke('c3', 'acquire'), f: 'acquire', key: KEY, reason: '0 of 5', answers });
-    story.line('c4', { type: 'ok', op: release, f: 'release', key: KEY });
-    expect(await taken(story)).toContain(
-      'c4 released the lock at that time, and may have deleted it. c3 undid a failed attempt then, too.',
-    );
-  });
-
-  it('a key disappeared during a release without recorded answers', async () => {
-    const story = held();
-    const op = story.invoke('c3', 'release', { token: 'c3' });
-    story.line('c3', { type: 'ok', op, f: 'release', key: KEY });
-    expect(await taken(story)).toContain('c3 released the lock at that time, and may have deleted it.');
   });
 
   it('blames a shared token only if nothing else explains the overlap', async () => {
@@ -316,7 +273,7 @@ describe('a lock that reports no answers', () => {
 
   it('has set no key if no node has one', async () => {
     const story = quorum().acquireAndEnter('c1').observed({ 'redis-1': null }).refused('c3').acquireAndEnter('c2');
-    expect(await why(both(story))).toContain('c2 got the lock at 0.01 s. No server had the key at 0.00 s: nothing kept anybody out.');
+    expect(await why(both(story))).toContain('c2 got the lock at 0.01 s. No server had the key at 0.00 s, so nothing kept the others out.');
   });
 
   it('is not explained by a look after both had released', async () => {
@@ -338,11 +295,11 @@ describe('a holder past its lease', () => {
   };
 
   it.each([
-    [[100, 1_200], 'c1 stood still from 0.10 s to 1.20 s, and its lease ended meanwhile.'],
-    [[100, 900], 'c1 stood still from 0.10 s to 0.90 s, and was still inside when its lease ended.'],
+    [[100, 1_200], 'c1 was paused from 0.10 s to 1.20 s, and its lease ended meanwhile.'],
+    [[100, 900], 'c1 was paused from 0.10 s to 0.90 s, and was still inside when its lease ended.'],
     [[100, 300], 'c1 stayed inside after its lease had ended.'],
     [undefined, 'c1 stayed inside after its lease had ended.'],
-  ] as const)('that stood still %j', async (still, words) => {
+  ] as const)('that was paused %j', async (still, words) => {
     expect(await why(late(still))).toBe(
       `c1 got lock:orders at 0.00 s. Its lease ran to 1.00 s. ${words} So c2 rightly got the lock at 1.51 s.`,
     );
@@ -388,7 +345,7 @@ it('a pass says that the lock refused everybody while it could have been lost', 
     .fault('cut', 'inject', { detail: 'cut redis-1 > redis-2' });
   story.line('nemesis', { type: 'milestone', step: 'kill', what: 'refused', detail: 'the lock refused everybody 5 times' });
   expect(await why(story.fault('cut', 'proved').fault('cut', 'healed'))).toContain(
-    'After "cut redis-1 > redis-2" the lock refused everybody 5 times, so there was no holder who could lose it.',
+    'After "cut redis-1 > redis-2" the lock refused everybody 5 times, so no holder could lose it.',
   );
 });
 
@@ -422,33 +379,6 @@ describe('a holder that released the lock while it was inside', () => {
   });
 });
 
-it('a release that was under way during the grant may have deleted the key', async () => {
-  const story = new HistoryBuilder({ topology: 'single' }).acquireAndEnter('c3', { nodes: ['redis-1'] }).exit('c3');
-  const op = story.invoke('c3', 'release', { token: 'c3' });
-  story
-    .wait(1_000)
-    .acquireAndEnter('c1', { nodes: ['redis-1'] })
-    .refused('c2')
-    .wait(10);
-  story
-    .line('c3', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] })
-    .acquireAndEnter('c2', { nodes: ['redis-1'] });
-  expect(await why(both(story))).toContain('c3 released the lock at that time, and may have deleted it.');
-});
-
-it('an unanswered release may have deleted the key', async () => {
-  const story = new HistoryBuilder({ topology: 'single' })
-    .acquireAndEnter('c1', { nodes: ['redis-1'] })
-    .refused('c3')
-    .wait(40);
-  const op = story.invoke('c3', 'release', { token: 'c3' });
-  story
-    .line('c3', { type: 'info', op, f: 'release', key: KEY, reason: 'no answer' })
-    .wait(10)
-    .acquireAndEnter('c2', { nodes: ['redis-1'] });
-  expect(await why(both(story))).toContain('c3 tried to release the lock at that time, and may have deleted it.');
-});
-
 it("an extension hit another contender's key", async () => {
   const story = new HistoryBuilder({ ttl: 1_000, nodes: FIVE }).acquireAndEnter('c1', { nodes: VOTES }).refused('c3').wait(1_500);
   story.acquire('c2', { nodes: VOTES }).wait(10);
@@ -461,8 +391,8 @@ it("an extension hit another contender's key", async () => {
 });
 
 it.each([
-  ['kill', '"kill redis-1" was under way, and what a server grants in that moment may be lost.'],
-  ['pause', 'it ignored a refusal, or its lease ended during "pause redis-1".'],
+  ['kill', '"kill redis-1" was under way, in which a server can lose a grant.'],
+  ['pause', 'The history does not show whether it was ever granted the lock.'],
 ])('a single server loses a grant only if it loses its keys: %s', async (fault, reason) => {
   const story = new HistoryBuilder({ topology: 'single', ttl: 10_000 }).acquireAndEnter('c1');
   const [since, op] = [story.now, story.invoke('c2', 'acquire')];
@@ -471,13 +401,13 @@ it.each([
     .line('c2', { type: 'info', op, f: 'acquire', key: KEY, reason: 'it had no key', since })
     .line('c2', { type: 'enter', op, key: KEY });
   story.exitAndRelease('c1').line('c2', { type: 'exit', op, key: KEY });
-  expect(await why(story)).toContain(`c2 entered, but no server had its key: ${reason}`);
+  expect(await why(story)).toContain(`c2 entered, but no server had its key. ${reason}`);
 });
 
 it('a lease was over when it was handed out', async () => {
   const story = new HistoryBuilder().acquireAndEnter('c1', { took: 1_400 }).refused('c3').acquireAndEnter('c2');
   expect(await why(both(story))).toBe(
-    'c1 asked for lock:orders at 0.00 s, and was told yes at 1.40 s: its lease had ended at 1.00 s. ' +
+    'c1 asked for lock:orders at 0.00 s, and was granted it at 1.40 s, but its lease had ended at 1.00 s. ' +
       'c2 got lock:orders at 1.41 s. Its lease ran to 2.40 s.',
   );
 });
@@ -585,7 +515,7 @@ describe('the test data', () => {
     it('COMMIT got no answer', async () => {
       const story = stale();
       story.invoke('c1', 'write', { value: 'a', basis: '' });
-      expect(await own(story)).toMatch(/ Of 1 update nobody knows whether it was stored: COMMIT got no answer\.$/);
+      expect(await own(story)).toMatch(/ 1 update may or may not be stored, because COMMIT got no answer\.$/);
     });
 
     it('no update is lost, and not by luck', async () => {
@@ -630,7 +560,7 @@ describe('a pass', () => {
 
   it('is earned by contention', async () => {
     expect(await why(new HistoryBuilder().acquireAndEnter('c1').refused('c2').refused('c3').exitAndRelease('c1').turn('c2'))).toBe(
-      '2 grants, and never two inside at once. Others asked for the lock 2 times while somebody was inside.',
+      '2 grants, and never two inside at once. Others asked for the lock 2 times while it was held.',
     );
   });
 

@@ -2,12 +2,13 @@
 
 import type { CheckName } from '../../model/expectation.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
+import { breachBehind } from '../cause/breach.ts';
 import type { DiagnosedOverlap } from '../cause/cause.ts';
 import { isLoss } from '../checkers/hold-findings.ts';
 import type { Judgement } from '../verdict/judge.ts';
 import { describeLostLock } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
-import { describeOverlap, summariseOverlap } from './overlap.ts';
+import { describeBreachedOverlap, describeOverlap, summariseOverlap } from './overlap.ts';
 import { describePass } from './pass.ts';
 import type { PassFacts } from './pass-facts.ts';
 import { describeTestData } from './test-data.ts';
@@ -26,26 +27,42 @@ type JudgedChecks = Judgement & { readonly checks: readonly CheckResult[] };
 const findingsOf = (checks: readonly CheckResult[], name: CheckName): readonly Finding[] =>
   checks.find((check) => check.name === name)?.findings ?? [];
 
+/** The earliest first: it may have caused the others. */
+const breachesOf = (checks: readonly CheckResult[]): Finding[] =>
+  checks
+    .flatMap(({ findings }) => findings.filter(({ counts, breach }) => counts && breach))
+    .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
+
 export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, narrator: Narrator): Explanation => {
   const { checks, unexpected } = judged;
-  const worse = worseThan(overlap, judged);
+  const breaches = breachesOf(checks);
+  const behind = breachBehind(overlap, breaches);
+  const byBreach = behind && describeBreachedOverlap(overlap, behind, narrator);
+  const others = breaches.filter((breach) => breach !== behind).map(({ text }) => text);
+  // A broken duty is the cause of whatever else went wrong.
+  const worse = behind ? [] : others.length > 0 ? others : worseThan(overlap, judged);
   const data = describeTestData(overlap, checks, narrator.facts.run.begin);
   // An accepted overlap did not decide the verdict if there is something else.
-  const [worst] = unexpected.includes(overlap) ? [] : worse;
+  const [worst] = unexpected.includes(overlap) && others.length === 0 ? [] : worse;
   return {
     outcome: [
       ...(worse.length > 0 ? [...worse, overlap.text] : []),
-      ...describeOverlap(overlap, narrator),
+      ...(byBreach ?? describeOverlap(overlap, narrator)),
       ...data.filter((sentence) => !worse.includes(sentence)),
+      ...(behind ? others : []),
       ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) => (counts ? `A limit was missed: ${text}` : [])),
     ],
-    inShort: worst ?? [...summariseOverlap(overlap, narrator), ...data].join(' '),
+    inShort: worst ?? [...(byBreach ?? summariseOverlap(overlap, narrator)), ...data].join(' '),
   };
 };
 
 export const explainWithoutOverlap = (judged: JudgedChecks, passFacts: PassFacts, narrator: Narrator): string[] => {
   const { checks, verdict, violations } = judged;
-  if (violations.length > 0 || verdict === 'unavailable') return mostImportant(judged, ({ counts }) => counts);
+  if (violations.length > 0 || verdict === 'unavailable') {
+    const causes = breachesOf(checks).map(({ text }) => text);
+    const effects = mostImportant(judged, ({ counts, breach }) => counts && !breach);
+    return [...causes, ...effects.slice(0, causes.length > 0 ? 1 : undefined)];
+  }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
   if (verdict === 'holds') return describePass(checks, passFacts, narrator);
   const lost = findingsOf(checks, 'coverage').find(isLoss);

@@ -38,13 +38,13 @@ it('a failure is accepted for the reason why nothing was expected', async () => 
 });
 
 describe('mistakes of a custom lock', () => {
-  const by = async (reference: Expectation, removed?: 'deleted') => {
+  const by = async (reference: Expectation) => {
     const story = new HistoryBuilder({ ttl: 1_000 })
       .acquireAndEnter('c1', { nodes: ['redis-1'] })
       .refused('c3')
       .observed({ 'redis-1': 'c1' });
-    story.fault('stop', 'inject', { fault: 'stop-contender', targets: ['c1'], nodes: [] }).wait(removed ? 100 : 1_100);
-    story.acquireAndEnter('c2', { nodes: ['redis-1'] }).observed({ 'redis-1': 'c2' }, 1_000, removed && { 'redis-1': removed });
+    story.fault('stop', 'inject', { fault: 'stop-contender', targets: ['c1'], nodes: [] }).wait(1_100);
+    story.acquireAndEnter('c2', { nodes: ['redis-1'] }).observed({ 'redis-1': 'c2' });
     const [begin, ...events] = story.read('c1', '').exitAndRelease('c1').exitAndRelease('c2').finish();
     return (await checkHistory(bytesOf([{ ...begin, reference: { lock: 'single', expectation: reference } } as HistoryEvent, ...events])))
       .mistakes;
@@ -69,10 +69,6 @@ describe('mistakes of a custom lock', () => {
     const reference = { lock: 'single', expectation: loses };
     const judged = await checkHistory(bytesOf([{ ...begin, reference } as HistoryEvent, ...events]));
     expect(judged).toMatchObject({ violations: ['mutual-exclusion:overrun', 'continuity'], mistakes: ['continuity'] });
-  });
-
-  it('are to delete a key without comparing it, where the servers show that it was deleted', async () => {
-    expect(await by(HOLDS, 'deleted')).toEqual(['release', 'mutual-exclusion:split-brain']);
   });
 });
 

@@ -62,7 +62,7 @@ export const mistakesOf = ({ mistakes = [], precaution, advice, checks }: RunRes
   const title = SEEN[name];
   if (title === undefined) return [];
   const overlap = decisiveOverlap(checks);
-  const isExplained = overlap && (nameOf(overlap) === name || (overlap.class === 'split-brain' && mistakes[0] === 'release'));
+  const isExplained = overlap && nameOf(overlap) === name;
   const found = isExplained ? undefined : counting.find((finding) => nameOf(finding) === name);
   return [{ kind: 'bug', name, title, ...remedy, ...(found && { text: found.text }) }];
 };

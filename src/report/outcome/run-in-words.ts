@@ -20,7 +20,8 @@ export const reasonOf = ({ verdict, expected, asExpected, checks, outcome, doubt
   if (failure !== undefined && verdict !== 'violated') return failure;
   if (verdict === 'inconclusive' || verdict === 'unknown') return doubts[0] ?? outcome[0] ?? '';
   if (verdict === 'holds' && !asExpected) return `What was expected did not appear: ${expected}.`;
-  const overlap = verdict === 'violated' ? decisiveOverlap(checks)?.text : undefined;
+  const hasBreach = checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach));
+  const overlap = verdict === 'violated' && !hasBreach ? decisiveOverlap(checks)?.text : undefined;
   // Where something was worse than the overlap, the outcome begins with that, and the overlap comes later.
   return overlap !== undefined && !outcome.includes(overlap) ? overlap : (outcome[0] ?? '');
 };

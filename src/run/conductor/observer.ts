@@ -4,7 +4,6 @@ import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import { KeyRemovals } from './key-removals.ts';
 import { QueueEntries } from './queue-entries.ts';
 
 /** A little longer than the check `residue` allows. */
@@ -21,7 +20,7 @@ interface ObserverOptions {
 }
 
 export class Observer implements Disposable {
-  readonly #removals: KeyRemovals;
+  readonly #cluster: Cluster;
   readonly #queue: QueueEntries | undefined;
   readonly #keys: readonly string[];
   readonly #writer: HistoryWriter;
@@ -35,7 +34,7 @@ export class Observer implements Disposable {
   #residueTimer: NodeJS.Timeout | undefined;
 
   constructor(options: ObserverOptions) {
-    this.#removals = new KeyRemovals(options.cluster);
+    this.#cluster = options.cluster;
     this.#queue = options.watchesQueue ? new QueueEntries(options.cluster, options.keys[0] ?? '') : undefined;
     this.#keys = options.keys;
     this.#writer = options.writer;
@@ -75,13 +74,11 @@ export class Observer implements Disposable {
     this.#foundKey = false;
     for (const key of this.#keys) {
       const from = this.#clock.now();
-      const { nodes, findRemovals: removals } = await this.#removals.observe(key);
+      const nodes = await this.#cluster.observe(key);
       const at = this.#clock.now();
-      const removed = await removals();
       const deadInQueue = (await this.#queue?.entriesLeftBehind()) ?? [];
       if (Object.values(nodes).some((look) => look !== null)) this.#foundKey = true;
-      const found = { ...(Object.keys(removed).length > 0 && { removed }), ...(deadInQueue.length > 0 && { deadInQueue }) };
-      this.#writer.append({ type: 'observed', on, key, from, nodes, ...found }, at);
+      this.#writer.append({ type: 'observed', on, key, from, nodes, ...(deadInQueue.length > 0 && { deadInQueue }) }, at);
       this.#wrote();
     }
   }

@@ -17,7 +17,6 @@ import {
   type KeyEvents,
   type Persistence,
   type Probe,
-  type RemovalCounts,
   type Replication,
   type Server,
   type ServerProcess,
@@ -26,7 +25,6 @@ import {
 import { loseLastWrites } from './append-only-file.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisKeyEvents } from './key-events.ts';
-import { removalsIn } from './removal-counts.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
 /** Takes a few milliseconds on a current machine, and ends in time even if Redis is throttled. */
@@ -128,11 +126,6 @@ export class RedisServer extends RedisConnection implements Server {
 
   keyEvents(): Promise<KeyEvents> {
     return RedisKeyEvents.open(this, this.#endpoint);
-  }
-
-  async removals(): Promise<RemovalCounts> {
-    const [stats, commands] = await Promise.all([this.info('stats'), this.info('commandstats')]);
-    return removalsIn(stats, commands);
   }
 
   async connections(): Promise<readonly string[]> {
