@@ -201,6 +201,10 @@ export default [
     sources: ['https://www.postgresql.org/docs/current/runtime-config-connection.html#GUC-TCP-KEEPALIVES-IDLE'],
     locks: ['single', 'postgres-session'],
     stories: { ...wherever(['sole-server'], powerLoss), ...wherever(['sole-server', 'connection-locks'], lostPower), etcd: powerLoss },
-    broken: [{ lock: 'postgres-owner', expect: unavailable('the row names a dead owner until an operator clears it') }],
+    broken: [
+      { lock: 'postgres-owner', expect: unavailable('the row names a dead owner until an operator clears it') },
+      { lock: 'semaphore-counter', expect: unavailable('nothing returns the permit of the dead holder') },
+      { lock: 'election-for-life', expect: unavailable('the record names the dead leader for ever') },
+    ],
   }),
 ];

@@ -10,11 +10,12 @@ import type { Keep } from '../run/conductor/execute.ts';
 import { INFRA_CHOICES } from '../run/testbed/choose-mode.ts';
 import type { Deployment } from '../run/testbed/deployment.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
+import type { ContractFlags } from './contract-options.ts';
 
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;
 export type Infra = (typeof INFRA)[number];
 
-export interface RunFlags extends ServiceOptions {
+export interface RunFlags extends ServiceOptions, ContractFlags {
   readonly scenario?: readonly string[];
   readonly skip?: readonly string[];
   readonly replay?: string;

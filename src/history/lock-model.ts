@@ -2,11 +2,11 @@
 
 import type { Begin } from '../model/event.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
-import { arrangementOf } from './quorum.ts';
+import { arrangementOf, isRedis } from './quorum.ts';
 
 /**
  * `grants`: attempts are recorded, and the servers show the lock.
- * `unseen`: attempts are recorded, but the protocol of the servers is unknown.
+ * `unseen`: attempts are recorded, but no server shows the holder: its protocol is unknown, or the key has several holders.
  * `self-driven`: programs record only their `enter` and `exit`.
  */
 export type Evidence = 'grants' | 'unseen' | 'self-driven';
@@ -17,6 +17,8 @@ export interface LockModel {
   readonly lease: Nanos | undefined;
   /** How long a session lasts without a sign of its owner. On unknown servers it is an estimate. */
   readonly session: Nanos | undefined;
+  /** The lock cannot have expired before this age. A session that was measured by its next holder may be half as long. */
+  readonly earliestExpiry: Nanos;
   /** The lease or the session; undefined if a silent holder keeps the lock. */
   readonly timeout: Millis | undefined;
   /** The longest time for which the servers keep a lock after its owner has vanished. 0 for a lock that ends with its connection, or never. */
@@ -27,9 +29,14 @@ export interface LockModel {
   readonly renews: boolean;
 }
 
+const isMeasured = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
+
+const hasSessions = (begin: Begin): boolean => !isMeasured(begin) && !isRedis(begin);
+
 /** Consul honours a session for twice its length, and a new leader of ZooKeeper starts it anew. */
-const outlivesOwner = ({ ttl, session, unseen, lockDelay, topology }: Begin): Millis => {
-  if (session === undefined || unseen) return ttl ?? session ?? 0;
+const outlivesOwner = (begin: Begin): Millis => {
+  const { ttl, session, unseen, lockDelay, topology } = begin;
+  if (session === undefined || (unseen && !hasSessions(begin))) return ttl ?? session ?? 0;
   return session + Math.max(session, lockDelay ?? session + (arrangementOf(topology)?.lockDelay ?? 0));
 };
 
@@ -39,6 +46,7 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   evidence: begin.work ? 'self-driven' : begin.unseen ? 'unseen' : 'grants',
   lease: inNanos(begin.ttl),
   session: inNanos(begin.session),
+  earliestExpiry: nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY) * (isMeasured(begin) ? 0.5 : 0.9),
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: nanos(outlivesOwner(begin)),
   hiddenLease: inNanos(begin.hiddenTtl),

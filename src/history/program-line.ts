@@ -1,21 +1,22 @@
 /** Reads a line that a program with work of its own has written: `{"who":"c1/job-7","type":"enter","key":"orders"}`. */
-import { sharingIn } from '../model/sharing.ts';
+import { type StatedClaim, statedClaim } from '../model/contract.ts';
 import { parseObject } from './parse-object.ts';
 
-export interface ProgramLine {
+export interface ProgramLine extends StatedClaim {
   readonly who: string;
   readonly type: 'enter' | 'exit';
   readonly key: string;
 }
 
-/** @returns undefined if the line is anything else, or allows several holders */
+/** @returns undefined if the line is anything else */
 export const readProgramLine = (line: string): ProgramLine | undefined => {
   const fields: Readonly<Record<string, unknown>> = { ...parseObject(line) };
-  if (sharingIn(fields) !== undefined) return undefined;
+  const claim = statedClaim(fields);
+  if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
   const [worker, change, name] = [nameIn(who), String(type).trim().toLowerCase(), nameIn(key)];
   if (worker === undefined || name === undefined || (change !== 'enter' && change !== 'exit')) return undefined;
-  return { who: worker, type: change, key: name };
+  return { who: worker, type: change, key: name, ...(change === 'enter' && claim) };
 };
 
 /** Names may be numbers. */

@@ -7,6 +7,9 @@ import type { Millis } from '../model/time.ts';
 /** The `step` of that line. */
 export const RECOVERY = 'recovery';
 
+/** The `step` of the lines about filling a semaphore at the end of a run. */
+export const ALL_PERMITS = 'all permits';
+
 /** Too few grants came in time. */
 export interface MissedRecovery {
   readonly seen: number;

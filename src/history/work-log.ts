@@ -15,9 +15,9 @@ import { writeLine } from './writer.ts';
 const POLL_INTERVAL: Millis = 10;
 
 interface ProgramHold {
-  readonly writer: string;
-  readonly incarnation: number;
-  readonly op: number;
+  readonly line: { readonly writer: string; readonly incarnation: number; readonly op: number };
+  /** The inner hold of a reentrant lock. The history has only the outer one. */
+  readonly isInner: boolean;
 }
 
 interface LineDetails {
@@ -32,6 +32,8 @@ export interface WorkLogOptions {
   readonly file: string;
   readonly history: string;
   readonly clock: Clock;
+  /** A program that enters its own key again is still one holder. */
+  readonly isReentrant?: boolean | undefined;
   /** Called when lines have been added to the history. */
   readonly onLines: () => void;
 }
@@ -89,7 +91,7 @@ export class WorkLog implements Disposable {
     const holds = this.#holds.get(nameOf(event));
     const hold = holds?.pop();
     if (holds?.length === 0) this.#holds.delete(nameOf(event));
-    if (hold) this.#write({ ...event, ...hold, ...(left && { left }) });
+    if (hold && !hold.isInner) this.#write({ ...event, ...hold.line, ...(left && { left }) });
     return hold !== undefined;
   }
 
@@ -98,7 +100,8 @@ export class WorkLog implements Disposable {
     // The contender itself also writes to the history, under its own name.
     const writer = contender === program.who ? `${contender}/work` : program.who;
     // The program's own time is ignored: the history uses the time of reading.
-    return { writer, incarnation: this.#incarnations.get(contender) ?? 1, seq: 0, at, type: program.type, op: 0, key: program.key };
+    const { who: _, ...body } = program;
+    return { writer, incarnation: this.#incarnations.get(contender) ?? 1, seq: 0, at, op: 0, ...body };
   }
 
   #enter(event: EventOf<'enter'>): void {
@@ -106,9 +109,10 @@ export class WorkLog implements Disposable {
     this.#holds.set(nameOf(event), holds);
     this.#ops += 1;
     const { writer, incarnation } = event;
-    const hold: ProgramHold = { writer: holds.length === 0 ? writer : `${writer}/${holds.length + 1}`, incarnation, op: this.#ops };
-    holds.push(hold);
-    this.#write({ ...event, ...hold });
+    const isInner = holds.length > 0 && this.#options.isReentrant === true;
+    const line = { writer: holds.length === 0 || isInner ? writer : `${writer}/${holds.length + 1}`, incarnation, op: this.#ops };
+    holds.push({ line, isInner });
+    if (!isInner) this.#write({ ...event, ...line });
   }
 
   #write(event: EventOf<'enter' | 'exit'>): void {
@@ -121,7 +125,7 @@ export class WorkLog implements Disposable {
 
   /** The `op` numbers of all open holds. */
   get inside(): ReadonlySet<number> {
-    return new Set([...this.#holds.values()].flatMap((holds) => holds.map(({ op }) => op)));
+    return new Set([...this.#holds.values()].flatMap((holds) => holds.map(({ line }) => line.op)));
   }
 
   /** Ends all holds of a dead contender. @returns their `death` lines for the history */
@@ -129,7 +133,9 @@ export class WorkLog implements Disposable {
     this.#incarnations.set(contender, of + 1);
     const deaths = new Set<string>();
     for (const holds of this.#holds.values()) {
-      const ended = holds.filter(({ writer, incarnation }) => processOf(writer) === contender && incarnation === of);
+      const ended = holds
+        .map(({ line }) => line)
+        .filter(({ writer, incarnation }) => processOf(writer) === contender && incarnation === of);
       if (ended.length === 0) continue;
       for (const { writer } of ended) deaths.add(writer);
       holds.length = 0;

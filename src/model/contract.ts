@@ -31,6 +31,31 @@ export const isMutex = (contract: Contract): boolean => Object.values(contract).
 /** Whether a second holder is always a violation. Only then does the value of the lock's key identify its holder. */
 export const hasOneHolder = ({ permits, readWrite, oncePer }: Contract = MUTEX): boolean => !permits && !readWrite && !oncePer;
 
+/** The parts of a contract that a program or module states by itself: `permits=3`, `shared`. @returns the invalid detail, if there is one */
+export const statedClaim = ({ permits, shared }: Readonly<Record<string, unknown>>): StatedClaim | string => {
+  const count = Number(permits ?? 1);
+  if (!Number.isSafeInteger(count) || count < 1) return `permits=${String(permits)}`;
+  return { ...(count > 1 && { permits: count }), ...((shared === true || shared === 'true') && { shared: true }) };
+};
+
+export interface StatedClaim {
+  readonly permits?: number;
+  readonly shared?: true;
+}
+
+export const contractOfClaim = ({ permits, shared }: StatedClaim): Contract => ({
+  ...(permits !== undefined && { permits }),
+  ...(shared && { readWrite: true }),
+});
+
+/** Such as `a semaphore of 3 permits`. */
+export const contractInWords = ({ permits, readWrite, reentrant, leader, oncePer }: Contract): string => {
+  if (permits) return `a semaphore of ${permits} permits`;
+  if (oncePer) return `a lock for work that is due once in each ${oncePer.words}`;
+  if (leader) return 'an election';
+  return `a ${reentrant ? 'reentrant ' : ''}${readWrite ? 'read-write lock' : 'mutex'}`;
+};
+
 /** What a hold or an attempt claims. The empty claim is exclusive. */
 export interface Claim {
   readonly shared?: boolean | undefined;

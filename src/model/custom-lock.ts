@@ -1,5 +1,5 @@
 /** A custom lock: its source, and the traits that a preflight finds out. */
-
+import type { Contract } from './contract.ts';
 import type { JobLock } from './job-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
 import type { Millis } from './time.ts';
@@ -24,10 +24,12 @@ export interface ReportedTraits {
   readonly asks: boolean;
   /** It entered without waiting for a line. */
   readonly entersUnasked?: true;
-  /** A detail of its grant that cannot be honoured, such as `fencing=none` or `permits=3`. */
+  /** A detail of its grant that cannot be honoured, such as `fencing=none`. */
   readonly unreadable?: string;
   /** It extends its lease on demand. */
   readonly extends: boolean;
+  /** What it promises, if it is no mutex. A driver reports only what the lock states by itself. */
+  readonly contract?: Contract;
   /** How many askers share its client or its lock object, if there are several. */
   readonly askers?: number;
   /** It cancels an acquire or a release on request. */

@@ -43,7 +43,7 @@ export interface Begin {
   /** How long the servers may keep such a lock after `session` has passed, if the preflight read that from them. */
   readonly lockDelay?: Millis;
   /**
-   * No server shows the lock, so that only its holders tell who has it. `session` is then the longest time that it lasted in the preflight after its
+   * No server shows the lock, or its key has several holders, so that only its holders tell who has it. `session` is then the longest time that it lasted in the preflight after its
    * holder was killed or stopped; absent if it stayed.
    */
   readonly unseen?: true;

@@ -1,4 +1,5 @@
 /** The public types of a custom lock that is written as a module. */
+import type { Contract } from './contract.ts';
 import type { Millis } from './time.ts';
 
 /** What the module's function gets: the servers, through links of this contender's own. */
@@ -13,6 +14,10 @@ export interface OwnLockContext {
   readonly group?: string;
   /** The lease to ask for, in milliseconds. */
   readonly ttl: Millis;
+  /** The value of `--permits`. */
+  readonly permits?: number;
+  /** The length of the period of `--once-per`, in milliseconds. */
+  readonly period?: Millis;
   /** `c1`, `c2`, … */
   readonly contender: string;
 }
@@ -32,9 +37,12 @@ export interface GrantDetails {
 /** What `acquire` returns when the lock is taken. It never reaches `release`. */
 type Refusal = undefined | null | false;
 
+/** A read-write lock takes `shared` from it: `acquire(key, { shared })`. */
+export type AcquireSignal = AbortSignal & { readonly shared: boolean };
+
 export interface OwnLock<Grant = unknown> {
   /** One attempt. What it returns is the grant; nothing or an error means that the lock was not given. `signal` cancels it. */
-  acquire(key: string, signal: AbortSignal): Promise<Grant | Refusal> | Grant | Refusal;
+  acquire(key: string, signal: AcquireSignal): Promise<Grant | Refusal> | Grant | Refusal;
   /** `signal` cancels it. If it then throws, it is called again. */
   release(grant: Grant, signal: AbortSignal): Promise<unknown> | unknown;
   /** Makes the lease last the whole ttl from now on. An error, `false` or `0` means that the lock is lost. */
@@ -53,4 +61,6 @@ export interface OwnLockModule {
   readonly connect: ConnectOwnLock;
   /** The arrangements of servers that it is for, as its author says. */
   readonly on?: readonly string[];
+  /** What its exports `permits` and `shared` promise. */
+  readonly contract: Contract;
 }

@@ -1,4 +1,5 @@
 /** The interface of all locks: connect, acquire, release. */
+import type { Contract } from './contract.ts';
 import type { CustomLock, ReportedTraits } from './custom-lock.ts';
 import type { Cancellable, NodeAnswer, StorageMode } from './event.ts';
 import type { Clock, Millis, Nanos } from './time.ts';
@@ -10,6 +11,10 @@ export interface LockContext {
   /** The lease to ask for. */
   readonly ttl: Millis;
   readonly clock: Clock;
+  /** Absent for a mutex. */
+  readonly contract?: Contract | undefined;
+  /** The contender is a reader of a read-write lock. */
+  readonly shared?: boolean;
   /** Lock options of the run, as given by `--lock-option name=value`. */
   readonly options: Readonly<Record<string, string>>;
 }
@@ -27,6 +32,8 @@ export interface Granted {
   /** Fencing token: a non-negative integer in decimal. */
   readonly fencing?: string;
   readonly answers: readonly NodeAnswer[];
+  /** The holder is a reader. */
+  readonly shared?: true;
   /** Set where the holder may leave the critical section by itself. */
   readonly holder?: HolderStatus;
   /** When the holder entered, if the servers were asked about the grant after that. */
@@ -141,6 +148,8 @@ export interface LockDefinition {
   readonly topologies: readonly TopologyKind[];
   /** Whether its grants expire after the ttl. */
   readonly lease: boolean;
+  /** What it promises. Absent for a mutex. */
+  readonly contract?: Contract;
   /** Its grants have fencing tokens. */
   readonly fenced?: true;
   /** How it stores the resource, if that is in the lock's own database. */

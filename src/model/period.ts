@@ -13,6 +13,9 @@ export interface Period {
 /** A job with an ID of its own is due only once. */
 export const EVER: Period = { length: Number.POSITIVE_INFINITY, words: 'history' };
 
+/** A run does not wait for the next period if that is longer. */
+export const LONGEST_AWAITED_PERIOD: Millis = MINUTE;
+
 const UNITS: Readonly<Record<string, readonly [length: Millis, word: string, within: number]>> = {
   s: [1_000, 'second', 60],
   m: [MINUTE, 'minute', 60],

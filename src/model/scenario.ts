@@ -1,4 +1,5 @@
 /** A scenario as data: a story told per topology, of a workload and of steps that each wait for their moment. */
+import type { Contract } from './contract.ts';
 import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
 import { effectsOf, type FaultSpec } from './fault-kinds.ts';
@@ -26,6 +27,10 @@ export interface Role {
   readonly extend?: Extension;
   /** It connects its lock only when a step lets it in: what it finds is the servers as they are then. */
   readonly connects?: 'late';
+  /** It is a reader of a read-write lock. */
+  readonly shared?: true;
+  /** Its work is due once in each period, and its timer fires this long after the period begins. */
+  readonly timer?: Millis;
   /** How many of its threads or tasks ask for the lock. Default: 1. The second of c1 is called `c1/2`, and may have a role of its own. */
   readonly askers?: number;
 }
@@ -48,6 +53,10 @@ export interface Workload {
   readonly roles?: Readonly<Record<string, Role>>;
   /** Contenders that make no attempt before a step lets them. */
   readonly waiting?: readonly string[];
+  /** What the lock promises. Absent for a mutex. */
+  readonly contract?: Contract;
+  /** Contenders that take the other permits of a semaphore while the holder of a step is inside. */
+  readonly companions?: readonly string[];
 }
 
 /** Contenders are called c1, c2, … */

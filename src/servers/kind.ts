@@ -61,8 +61,8 @@ export interface ClientSupport {
   readonly answerLimit: Millis;
   /** A question for the user: why the preflight may not see the lock. */
   readonly unseenHint?: string;
-  /** What to do about a lock that the preflight does not see released. */
-  readonly releaseHint?: string;
+  /** Its locks are mostly elections, whose leaders do not release. */
+  readonly hasElections?: true;
   /** The key for a lock's name, if the key determines the server. */
   readonly keyName?: (key: string) => string;
   /** `open`: registers relays and connections, which close with the contender. */

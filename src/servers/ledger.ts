@@ -23,6 +23,8 @@ const READ = `${FENCE}return {false, redis.call('get', KEYS[1]) or ''}`;
 /** Atomic, so that the replaced values show the order of all writes. */
 const WRITE = `${FENCE}local old = redis.call('get', KEYS[1]) redis.call('set', KEYS[1], ARGV[2]) return {false, old or ''}`;
 
+const JOIN = `redis.call('sadd', KEYS[1], ARGV[1]) return table.concat(redis.call('smembers', KEYS[1]), ' ')`;
+
 /** A value, or the higher fencing token because of which the request was rejected. */
 export type LedgerAnswer = { readonly value: string } | { readonly fencedOffBy: string };
 
@@ -64,12 +66,24 @@ export class Ledger implements AsyncDisposable {
     return answerOf(await answered('writing the ledger', this.#redis.eval(WRITE, 2, ...keysOf(resource), token, value)));
   }
 
+  /** The resource of a semaphore is the set of its users. @returns their names, with spaces between. @throws InfrastructureError */
+  async join(resource: string, who: string): Promise<LedgerAnswer> {
+    return { value: String(await answered('joining the ledger', this.#redis.eval(JOIN, 1, usersOf(resource), who))) };
+  }
+
+  /** @throws InfrastructureError */
+  async leave(resource: string, who: string): Promise<void> {
+    await answered('leaving the ledger', this.#redis.srem(usersOf(resource), who));
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#redis.disconnect();
   }
 }
 
 const keysOf = (resource: string): [value: string, highest: string] => [`ledger:${resource}`, `ledger:${resource}:token`];
+
+const usersOf = (resource: string): string => `ledger:${resource}:users`;
 
 const answerOf = (reply: unknown): LedgerAnswer => {
   const [fencedOffBy, value] = reply as [string | null, string | null];

@@ -14,11 +14,16 @@ export const SEED = 'net';
 
 export const nameOf = ({ scenario, lock }: Pair): string => `built-in/${scenario}.${lock}`;
 
+/** A lock that promises more than a mutex is recorded only in these. */
+const FOR_EVERY_PROMISE = ['baseline', 'pause-holder', 'failover', 'holder-power-loss'];
+
 /** Each scenario with the locks that it names, and with every other sound lock that fits. */
 export const allPairs = (): Pair[] =>
   SCENARIOS.flatMap((scenario) => {
     const broken = (scenario.broken ?? []).map(({ lock }) => lock);
-    const fitting = SOUND_LOCKS.map(({ name }) => name).filter((lock) => fits(scenario, lock));
+    const fitting = SOUND_LOCKS.filter(({ contract }) => !contract || FOR_EVERY_PROMISE.includes(scenario.name))
+      .map(({ name }) => name)
+      .filter((lock) => fits(scenario, lock));
     return [...new Set([...scenario.locks, ...broken, ...fitting])].map((lock) => ({ scenario: scenario.name, lock }));
   });
 

@@ -64,8 +64,16 @@ export const MECHANISMS = [
   'clock-jump on single',
 ];
 
+/** The reference locks that promise more than a mutex. */
+const PROMISES = ['semaphore', 'read-write', 'once-per-period', 'election', 'reentrant'];
+
 /** Locks that a scenario does not name, and that show something of their own in it. */
-const FURTHER_LOCKS: Readonly<Record<string, readonly string[]>> = { 'crash-restart': ['postgres-row'] };
+const FURTHER_LOCKS: Readonly<Record<string, readonly string[]>> = {
+  'crash-restart': ['postgres-row'],
+  baseline: PROMISES,
+  'pause-holder': PROMISES,
+  'holder-power-loss': ['semaphore', 'once-per-period', 'election'],
+};
 
 /** The story finds out only while it runs that it does not fit this lock. */
 const UNFIT = ['late-release on postgres-session'];

@@ -3,8 +3,9 @@ import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import type { ContractFlags } from '../contract-options.ts';
 
-export interface LockTestRequest extends ServiceOptions {
+export interface LockTestRequest extends ServiceOptions, ContractFlags {
   /** A module's path, or a program with its arguments. */
   readonly lock: string | readonly string[];
   readonly scenarios: readonly string[];

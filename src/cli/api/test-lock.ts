@@ -5,6 +5,7 @@ import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import type { ContractFlags } from '../contract-options.ts';
 import { checkNoMore, checkOptions, INFRA, isNames, type OptionRules, recordOf, SIGNAL, wholeNumberFrom } from './check-arguments.ts';
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';
@@ -12,7 +13,7 @@ import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
 /** `load`, `key`, `enter` and `exit` are for a `command` that is a service. */
-interface LockOptions extends ServiceOptions {
+interface LockOptions extends ServiceOptions, ContractFlags {
   /** The lease to ask for, in milliseconds. Default: the scenario's. */
   readonly ttl?: Millis;
   /** Environment variables for the lock, besides those with the addresses of its servers. */
@@ -63,11 +64,18 @@ export interface LockTest {
   survives(scenarios: ScenarioName | readonly ScenarioName[], options?: SurvivesOptions): Promise<readonly RunResult[]>;
 }
 
+const BOOLEAN = ['true or false', (value: unknown) => typeof value === 'boolean'] as const;
+
 const LOCK_OPTIONS: OptionRules<LockToTest> = {
   module: ['a path or a URL', (value) => typeof value === 'string' || value instanceof URL],
   command: ["a list of words, such as ['python', 'worker.py']", isNames],
   on: ["a kind of servers, such as 'sentinel'", (value) => typeof value === 'string'],
   ttl: wholeNumberFrom(1),
+  permits: wholeNumberFrom(1),
+  readWrite: BOOLEAN,
+  oncePer: ["a period, such as '2s'", (value) => typeof value === 'string'],
+  leader: BOOLEAN,
+  reentrant: BOOLEAN,
   env: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
   infra: INFRA,
   load: ['a shell command', (value) => typeof value === 'string'],

@@ -1,4 +1,5 @@
 /** `redlock-chaos hunt`: looks for a mistake of a lock for which nobody has written a scenario. */
+
 import type { Command } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -15,9 +16,11 @@ import { Sweep } from '../../run/hunt/sweep/sweep.ts';
 import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
 import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
+import { contractOf } from '../../run/planning/for-contract.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
+import { addContractOptions, contractIn } from '../contract-options.ts';
 import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { handBack } from '../hunt/hand-back.ts';
@@ -59,7 +62,8 @@ const lockFor = async (command: readonly string[], { flags, progress, say, signa
   const [name, ...others] = flags.lock ?? [];
   if (name === undefined || others.length > 0)
     throw new UsageError('hunt: which lock?', { hint: 'Name one: --lock ./lock.mjs, or --on sentinel -- python worker.py.' });
-  return findByName('lock', name, LOCKS);
+  const lock = findByName('lock', name, LOCKS);
+  return lock.contract || contractIn(flags) ? { ...lock, contract: contractOf(lock, contractIn(flags)) } : lock;
 };
 
 /** Plans the first schedule, so that wrong options are refused before the hunt begins. */
@@ -152,7 +156,7 @@ export const addHuntCommand = (program: Command, run: Command, scenarios: readon
     .option('--seed <text>', 'repeat the schedules of a hunt; default: a new seed')
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'));
-  addBedOptions(addServiceOptions(huntCommand)).action((typed: Partial<HuntFlags>) => {
+  addBedOptions(addContractOptions(addServiceOptions(huntCommand))).action((typed: Partial<HuntFlags>) => {
     for (const name of typed.ignore ?? []) if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
     const configured = withConfiguration({ flags: typed, command }, readConfiguration(run.options, scenarios));
     const flags: HuntFlags = withDefaults(configured.flags);

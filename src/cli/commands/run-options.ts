@@ -1,6 +1,8 @@
 /** The options of `redlock-chaos run`, in the groups of its help. */
+
 import { type Command, Option } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { addContractOptions } from '../contract-options.ts';
 import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
 import {
   acceptance,
@@ -171,6 +173,7 @@ export const addRunOptions = (run: Command, scenarioNames: ScenarioNames): Comma
   addOwnServerOptions(run);
   addSelectionOptions(run, scenarioNames);
   addWorkloadOptions(run);
+  addContractOptions(run);
   addPassOptions(run);
   addCiOptions(run);
   addInfraOptions(run);

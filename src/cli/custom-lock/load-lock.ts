@@ -21,6 +21,7 @@ import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { lookForProgram } from '../../servers/runtime/programs.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
+import { contractIn } from '../contract-options.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { isModule } from '../options.ts';
@@ -92,6 +93,7 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
       compose,
       deployment,
       environment,
+      contract: contractIn(flags),
       pool,
       say,
       doing,
@@ -104,10 +106,11 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
 
 const loadOnOpaqueServer = async (
   source: Source,
-  { composeFile, env: environment = {}, publishAddress, ttl, infra }: RunFlags,
+  flags: RunFlags,
   usersServers: UsersServers | undefined,
   { scenarios, pool, say, doing, signal }: LoadContext,
 ): Promise<LockDefinition> => {
+  const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
   await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight, preparing its servers');
   const mode = await modeFor(infra, { say, signal, publishAddress, composeFile });
@@ -119,6 +122,7 @@ const loadOnOpaqueServer = async (
     compose,
     deployment,
     environment,
+    contract: contractIn(flags),
     pool,
     say,
     doing,

@@ -1,4 +1,5 @@
 /** The runs that a command line asks for. */
+
 import type { UsageError } from '../../model/errors.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
@@ -6,6 +7,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { Overrides } from '../../run/planning/overrides.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import type { UsersServers } from '../../run/testbed/users-servers.ts';
+import { contractIn } from '../contract-options.ts';
 import type { Infra, RunFlags } from '../run-flags.ts';
 import type { MaySkip, UnfitPair } from './unfit-pairs.ts';
 
@@ -38,18 +40,20 @@ export interface Selection {
   readonly wrongNames?: ReadonlyMap<Scenario, UsageError>;
 }
 
-export const overridesOf = (
-  { contenders, ttl, work, expect, threshold, lockOption }: RunFlags,
-  usersServers: UsersServers | undefined,
-): Overrides => ({
-  ...(contenders !== undefined && { contenders }),
-  ...(ttl !== undefined && { ttl }),
-  ...(work !== undefined && { holdTime: work }),
-  ...(expect !== undefined && { expect: parseExpect(expect) }),
-  ...(threshold && { thresholds: threshold }),
-  ...(usersServers?.kind === 'external' && { externalServers: usersServers.servers.length }),
-  lockOptions: lockOption,
-});
+export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefined): Overrides => {
+  const { contenders, ttl, work, expect, threshold, lockOption } = flags;
+  const contract = contractIn(flags);
+  return {
+    ...(contract && { contract }),
+    ...(contenders !== undefined && { contenders }),
+    ...(ttl !== undefined && { ttl }),
+    ...(work !== undefined && { holdTime: work }),
+    ...(expect !== undefined && { expect: parseExpect(expect) }),
+    ...(threshold && { thresholds: threshold }),
+    ...(usersServers?.kind === 'external' && { externalServers: usersServers.servers.length }),
+    lockOptions: lockOption,
+  };
+};
 
 /** Each trial has a seed of its own, which `--seed` takes. */
 export const seedOf = (seed: string, trial: number, trials: number): string => (trials === 1 ? seed : `${seed}-${trial}`);

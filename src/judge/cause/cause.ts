@@ -3,6 +3,7 @@
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -112,7 +113,11 @@ const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | unde
   if (facts.run.servers.isReplicatedQuorum) return undefined;
   const shared = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
   if (shared.length === 0) return failoverBetween(earlier, later, facts);
-  return { kind: 'keys-lost', losses: shared.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts)) };
+  const losses = shared.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
+  // A node may let another holder into a shared key, or replace a leader's record, although the key is still there.
+  const { contract } = facts.run;
+  const mayHaveKey = (!hasOneHolder(contract) || contract.leader) && losses.every(({ how }) => how === 'gone');
+  return mayHaveKey ? undefined : { kind: 'keys-lost', losses };
 };
 
 /** Whether a fault removed the key, or replaced the server that had it. */
@@ -190,7 +195,7 @@ const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWi
     const kill = facts.faults.findLast(({ kind, injectAt }) => effectsOf(kind).losesKeys && injectAt > from && injectAt < to);
     if (kill) return { kind: 'server-killed', kill };
     const apart = Math.abs(to - from);
-    if (apart < AT_ONCE) return { kind: 'race', apart };
+    if (apart < AT_ONCE && hasOneHolder(facts.run.contract)) return { kind: 'race', apart };
   }
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.evidence);
   if (removals.length > 0) return { kind: 'key-removed', removals };

@@ -1,4 +1,5 @@
 /** The checks of a run, in the order of the reports. Each check gets the results of the checks before it. */
+
 import type { RunState } from '../../history/run-state.ts';
 import { Liveness } from './availability/liveness.ts';
 import { LostSignal } from './availability/lost-signal.ts';
@@ -6,17 +7,28 @@ import { Residue } from './availability/residue.ts';
 import { ThresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
 import { Coverage } from './coverage/coverage.ts';
+import { LateCopies } from './coverage/late-copies.ts';
+import { PeriodCoverage } from './coverage/period-coverage.ts';
 import { WorkCoverage } from './coverage/work-coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
 import { ContinuityCheck } from './safety/continuity.ts';
 import { FencingCheck } from './safety/fencing.ts';
 import { GrantCheck } from './safety/grant.ts';
+import { Headcount } from './safety/headcount.ts';
 import { LedgerCheck } from './safety/ledger.ts';
+import { OncePer } from './safety/once-per.ts';
 import { ReleaseCheck } from './safety/release.ts';
+
+const coverageOf = (run: RunState): Checker => {
+  const { begin, holds } = run;
+  if (holds.periods) return new PeriodCoverage(run, new LateCopies(holds.periods, begin.work === true));
+  return begin.work ? new WorkCoverage(run) : new Coverage(run);
+};
 
 export const createCheckers = (run: RunState): readonly Checker[] => [
   new MutualExclusion(run),
-  new LedgerCheck(run),
+  ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
+  run.contract.permits ? new Headcount(run, run.contract.permits) : new LedgerCheck(run),
   new FencingCheck(),
   new GrantCheck(run),
   new ContinuityCheck(run),
@@ -25,5 +37,5 @@ export const createCheckers = (run: RunState): readonly Checker[] => [
   new Liveness(run),
   new LostSignal(run),
   new ThresholdsCheck(run),
-  run.begin.work ? new WorkCoverage(run) : new Coverage(run),
+  coverageOf(run),
 ];

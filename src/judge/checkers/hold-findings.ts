@@ -2,7 +2,7 @@
 
 import type { Hold, LostLock } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
-import type { Finding } from '../../model/verdict.ts';
+import type { CheckResult, Finding } from '../../model/verdict.ts';
 import type { Crowd } from './overlap/crowd-tracker.ts';
 import type { HoldPair } from './overlap/overlap-tracker.ts';
 
@@ -34,5 +34,9 @@ export interface LossFinding extends Finding {
 }
 
 export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overlap' in finding;
+
+/** `before`: the results of earlier checks. */
+export const hasCountingOverlap = (before: readonly CheckResult[]): boolean =>
+  before.some(({ name, findings }) => name === 'mutual-exclusion' && findings.some(({ counts }) => counts));
 
 export const isLoss = (finding: Finding): finding is LossFinding => 'loss' in finding;

@@ -5,6 +5,7 @@ import type { CheckName } from '../../model/expectation.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import { type BlockedQueue, entriesInWords, waitersOf } from '../checkers/availability/dead-waiters.ts';
+import { describeKeptPromise } from './kept-promise.ts';
 import type { Narrator } from './narrator.ts';
 import type { PassFacts } from './pass-facts.ts';
 import { describeServicePass } from './service.ts';
@@ -17,6 +18,8 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   const [grants, holds, contended] = [value('coverage', 'grants'), value('mutual-exclusion', 'holds'), value('coverage', 'contended')];
   const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   if (shown) return [`${plural(grants, 'grant')}. ${shown.text}${shown.why === undefined ? '' : ` That does not count: ${shown.why}.`}`];
+  const promise = describeKeptPromise(facts.run.contract, { holds, contended, faults: facts.faults.length });
+  if (promise) return promise;
   if (grants === 0)
     return [`${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other contenders.`];
   if (facts.run.begin.witness) return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);

@@ -5,13 +5,11 @@ import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
 export const describeTestData = (overlap: Finding, checks: readonly CheckResult[], { fenced, stores }: Begin): string[] => {
-  const {
-    acknowledged = 0,
-    lost = 0,
-    fencedOff = 0,
-    rolledBack = 0,
-    indeterminate = 0,
-  } = checks.find(({ name }) => name === 'ledger')?.values ?? {};
+  const ledger = checks.find(({ name }) => name === 'ledger');
+  const [misuse] = ledger?.findings ?? [];
+  // The data of a semaphore or a reader can be misused without a lost update.
+  if (misuse?.counts && !ledger?.values['lost']) return [misuse.text];
+  const { acknowledged = 0, lost = 0, fencedOff = 0, rolledBack = 0, indeterminate = 0 } = ledger?.values ?? {};
   if (Number(lost) > 0) {
     const tokens = checks.find(({ name }) => name === 'fencing')?.findings ?? [];
     const wrong = tokens.find(({ contenders }) => overlap.contenders.every((name) => contenders.includes(name)));

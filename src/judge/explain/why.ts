@@ -1,5 +1,6 @@
 /** Explains a verdict in plain words, one sentence per entry. */
 
+import { hasOneHolder } from '../../model/contract.ts';
 import type { CheckName } from '../../model/expectation.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { breachBehind } from '../cause/breach.ts';
@@ -46,7 +47,8 @@ export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, 
   const [worst] = unexpected.includes(overlap) && others.length === 0 ? [] : worse;
   return {
     outcome: [
-      ...(worse.length > 0 ? [...worse, overlap.text] : []),
+      // Where two holders may be right, the finding says why these were not.
+      ...(worse.length > 0 || !hasOneHolder(narrator.facts.run.contract) ? [...worse, overlap.text] : []),
       ...(byBreach ?? describeOverlap(overlap, narrator)),
       ...data.filter((sentence) => !worse.includes(sentence)),
       ...(behind ? others : []),

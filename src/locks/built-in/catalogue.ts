@@ -1,4 +1,5 @@
 /** The locks that come with redlock-chaos: sound ones, and ones with a known mistake. */
+
 import type { LockDefinition } from '../../model/lock.ts';
 import { alwaysGranted } from './always-granted.ts';
 import { BROKEN_CONSUL, consul } from './consul/consul.ts';
@@ -13,6 +14,11 @@ import { BROKEN_REDLOCKS } from './redis/broken-redlocks.ts';
 import { BROKEN_SINGLES } from './redis/broken-single.ts';
 import { cluster } from './redis/cluster.ts';
 import { clusterFenced, singleFenced } from './redis/fenced-by-counter.ts';
+import { BROKEN_ELECTIONS, election } from './redis/promises/election.ts';
+import { oncePerPeriod, oncePerPeriodReleased } from './redis/promises/once-per-period.ts';
+import { readWrite, readWriteBlindWriter } from './redis/promises/read-write.ts';
+import { reentrant, reentrantInnerRelease } from './redis/promises/reentrant.ts';
+import { BROKEN_SEMAPHORES, semaphore } from './redis/promises/semaphore.ts';
 import { redlock, redlockReacquire } from './redis/redlock.ts';
 import { sentinel } from './redis/sentinel.ts';
 import { single } from './redis/single.ts';
@@ -36,6 +42,11 @@ export const SOUND_LOCKS: readonly LockDefinition[] = [
   postgresVersion,
   zookeeper,
   consul,
+  semaphore,
+  readWrite,
+  oncePerPeriod,
+  election,
+  reentrant,
 ];
 /** They test the scenarios: each mistake must be caught. */
 export const BROKEN_LOCKS: readonly LockDefinition[] = [
@@ -50,6 +61,11 @@ export const BROKEN_LOCKS: readonly LockDefinition[] = [
   ...BROKEN_ZOOKEEPER,
   zookeeperPlainDelete,
   ...BROKEN_CONSUL,
+  ...BROKEN_SEMAPHORES,
+  readWriteBlindWriter,
+  oncePerPeriodReleased,
+  ...BROKEN_ELECTIONS,
+  reentrantInnerRelease,
 ];
 
 export const LOCKS: readonly LockDefinition[] = [...SOUND_LOCKS, ...BROKEN_LOCKS];

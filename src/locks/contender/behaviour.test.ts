@@ -21,6 +21,8 @@ it('a role changes only the settings that it names, and only for its contender',
     attempts: 1,
     extend: { every: 7, onRefusal: 'leave' },
     late: true,
+    contract: {},
+    shared: false,
   });
   expect(behaviourOf(workload, 'c2')).toEqual({
     hold: [1, 2],
@@ -30,5 +32,7 @@ it('a role changes only the settings that it names, and only for its contender',
     attempts: Number.POSITIVE_INFINITY,
     extend: { every: 100, onRefusal: 'stay' },
     late: false,
+    contract: {},
+    shared: false,
   });
 });

@@ -1,5 +1,8 @@
 /** The behaviour of one contender: the workload, changed by its role. */
+
+import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { Extension, Range, Workload } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
 
 export interface Behaviour {
   readonly hold: Range;
@@ -12,9 +15,14 @@ export interface Behaviour {
   readonly extend: Extension | undefined;
   /** Whether its lock connects only when its gate opens. */
   readonly late: boolean;
+  readonly contract: Contract;
+  /** It is a reader of a read-write lock. */
+  readonly shared: boolean;
+  /** It attempts once in each period, this long after its start. */
+  readonly timer: Millis | undefined;
 }
 
-export const behaviourOf = ({ hold, think, retry, extend, roles }: Workload, name: string): Behaviour => {
+export const behaviourOf = ({ hold, think, retry, extend, roles, contract = MUTEX }: Workload, name: string): Behaviour => {
   const role = roles?.[name];
   return {
     hold: role?.hold ?? hold,
@@ -23,6 +31,9 @@ export const behaviourOf = ({ hold, think, retry, extend, roles }: Workload, nam
     retry: role?.retry ?? retry,
     attempts: role?.attempts ?? Number.POSITIVE_INFINITY,
     extend: role?.extend ?? extend,
+    contract,
+    shared: role?.shared === true,
+    timer: role?.timer,
     late: role?.connects === 'late',
   };
 };

@@ -13,11 +13,11 @@ export class Hold {
   #isOpen = true;
 
   /** Writes `enter`. `op`: that of the acquire. */
-  constructor(recorder: Recorder, op: number, key: string, holder: HolderStatus | undefined) {
+  constructor(recorder: Recorder, op: number, key: string, holder: HolderStatus | undefined, shared?: true) {
     this.#recorder = recorder;
     this.#line = { op, key };
     this.#holder = holder;
-    recorder.record({ type: 'enter', op, key, ...(holder?.program && { program: true }) });
+    recorder.record({ type: 'enter', op, key, ...(holder?.program && { program: true }), ...(shared && { shared }) });
     if (holder?.program)
       recorder.recordIfInside = async () => {
         if (!(await this.#hasLeft()) && this.#isOpen) recorder.record({ type: 'inside', op, key });

@@ -1,4 +1,5 @@
 /** A contender's loop: acquire, enter, read, hold, write, exit, release, pause, and again. */
+
 import { pause } from '../../model/deadline.ts';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import type { EventOf, OperationKind } from '../../model/event.ts';
@@ -10,6 +11,7 @@ import type { Behaviour } from './behaviour.ts';
 import type { Gates } from './gates.ts';
 import { Hold } from './hold.ts';
 import { ObservedLease } from './observed-lease.ts';
+import { untilTick } from './period-timer.ts';
 import type { Recorder } from './recorder.ts';
 
 export interface LoopOptions {
@@ -40,6 +42,7 @@ interface GrantedLock {
   /** Undefined if the resource does not check fencing tokens. */
   readonly fencing: string | undefined;
   readonly holder: HolderStatus | undefined;
+  readonly shared: true | undefined;
   /** The latest possible end of the lease at the time of the grant. */
   readonly latestEnd: Nanos | undefined;
   readonly since: Nanos;
@@ -72,10 +75,18 @@ export class Loop {
       if (attempt > behaviour.attempts) await this.#rest();
       await lock.lockRequested?.(stop);
       await gates.pass('acquire');
+      await this.#awaitTimer(attempt);
       if (stop.aborted) return;
       const granted = lock.resource?.compares ? await this.#attemptChange() : await this.#attempt();
       await pause(draw(random, granted ? behaviour.think : behaviour.retry), stop).catch(() => {});
     }
+  }
+
+  async #awaitTimer(attempt: number): Promise<void> {
+    const { behaviour, clock, stop } = this.#options;
+    const { contract, timer } = behaviour;
+    if (contract.oncePer && timer !== undefined)
+      await pause(untilTick(contract.oncePer, timer, clock.wall(), attempt === 1), stop).catch(() => {});
   }
 
   /** Tries to take the lock, and works in the critical section. @returns whether the lock was granted */
@@ -117,15 +128,15 @@ export class Loop {
   }
 
   async #acquire(): Promise<GrantedLock | undefined> {
-    const { clock, lock, stop, key } = this.#options;
+    const { behaviour, clock, lock, stop, key } = this.#options;
     for (;;) {
-      const op = this.#invoke('acquire');
+      const op = this.#invoke('acquire', behaviour.shared ? { shared: true } : {});
       const outcome = await lock.acquire(key, stop).catch(threw);
       if (outcome.outcome === 'granted') {
-        const { token, fencing, holder, latestEnd, unknownLease, enteredAt = clock.now() } = outcome;
+        const { token, fencing, holder, shared, latestEnd, unknownLease, enteredAt = clock.now() } = outcome;
         if (unknownLease === undefined) this.#granted(op, outcome);
         else this.#options.recorder.record({ type: 'info', op, f: 'acquire', key, ...unknownLease, answers: outcome.answers });
-        return { op, token, fencing: this.#options.fenced ? fencing : undefined, holder, latestEnd, since: enteredAt };
+        return { op, token, fencing: this.#options.fenced ? fencing : undefined, holder, shared, latestEnd, since: enteredAt };
       }
       this.#record(op, 'acquire', outcome);
       // A lock that keeps waiting may be granted at any moment, even when the run ends.
@@ -139,7 +150,7 @@ export class Loop {
    */
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
     const { clock, recorder, key, ttl } = this.#options;
-    const hold = new Hold(recorder, grant.op, key, grant.holder);
+    const hold = new Hold(recorder, grant.op, key, grant.holder, grant.shared);
     hold.onRenewal(() => this.#renewalReported(grant.token));
     const readStarted = clock.now();
     const read = await this.#read(grant);
@@ -156,7 +167,7 @@ export class Loop {
     const mayWrite = await hold.mayWrite();
     const [leaseEnd] = await Promise.all([
       mayWrite && millis(clock.now() - grant.since) > ttl ? lease?.latestEnd() : undefined,
-      mayWrite && read.outcome === 'done' && this.#write(read.value, grant),
+      mayWrite && read.outcome === 'done' && this.#finishWork(read.value, grant),
     ]);
     const hasLeft = await hold.exit(leaseEnd);
     // A pending extension does not delay the exit, but the release must come after it.
@@ -173,12 +184,22 @@ export class Loop {
     stay.abort();
   }
 
+  /** A writer stores its update. A reader reads again, and the value must be the same. A holder of a permit leaves the set of users. */
+  async #finishWork(basis: string, grant: GrantedLock): Promise<void> {
+    const { behaviour, ledger, resource, who } = this.#options;
+    const { permits, oncePer } = behaviour.contract;
+    if (permits) await ledger.leave(resource, who);
+    else if (grant.shared) await this.#read(grant);
+    // The jobs of two periods may overlap, so they share no data.
+    else if (!oncePer) await this.#write(basis, grant);
+  }
+
   async #read({ token, fencing }: ResourceCredentials): Promise<ResourceAnswer> {
-    const { recorder, key, ledger, lock, resource } = this.#options;
+    const { behaviour, recorder, key, ledger, lock, resource, who } = this.#options;
     const op = this.#invoke('read');
     const answer = lock.resource
       ? await lock.resource.read(key, token).catch(threw)
-      : answerOf(fencing, await ledger.read(resource, fencing));
+      : answerOf(fencing, await (behaviour.contract.permits ? ledger.join(resource, who) : ledger.read(resource, fencing)));
     if (answer.outcome === 'done') recorder.record({ type: 'ok', op, f: 'read', key, value: answer.value });
     else this.#notStored(op, 'read', answer);
     return answer;
@@ -266,7 +287,7 @@ export class Loop {
     else this.#record(op, 'release', outcome);
   }
 
-  #invoke(f: OperationKind, more: Pick<EventOf<'invoke'>, 'token' | 'seen' | 'reported' | 'value' | 'basis'> = {}): number {
+  #invoke(f: OperationKind, more: Pick<EventOf<'invoke'>, 'token' | 'shared' | 'seen' | 'reported' | 'value' | 'basis'> = {}): number {
     this.#op += 1;
     this.#options.recorder.record({ type: 'invoke', op: this.#op, f, key: this.#options.key, ...more });
     return this.#op;

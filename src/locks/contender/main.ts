@@ -100,9 +100,16 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     // Loaded only when needed.
     if (customLock) return (await import('../custom/connect.ts')).connectCustomLock(assignment, customLock, clock);
     const { LOCKS } = await import('../built-in/catalogue.ts');
-    const definition = LOCKS.find(({ name }) => name === lock);
+    const definition = LOCKS.find((one) => one.name === lock);
     if (!definition) throw new Error(`no such lock: ${lock}`);
-    return definition.connect({ servers, ttl: workload.ttl, clock, options });
+    return definition.connect({
+      servers,
+      ttl: workload.ttl,
+      clock,
+      options,
+      contract: workload.contract,
+      shared: workload.roles?.[name]?.shared === true,
+    });
   };
   if (assignment.customLock && incarnation > QUICK_STARTS) await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
   // At the start of a run all servers are reachable. Later, faults may prevent a connection.

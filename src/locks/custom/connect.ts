@@ -1,6 +1,7 @@
 /** Connects a contender to a custom lock: starts its program, or loads its module. */
 
 import { dirname, join } from 'node:path';
+import { hasOneHolder, MUTEX } from '../../model/contract.ts';
 import { type CustomLock, type CustomLockAssignment, hasLease, leaseToRequest } from '../../model/custom-lock.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -44,7 +45,7 @@ interface ContenderContext {
   readonly name: string;
   readonly incarnation: number;
   readonly history: string;
-  readonly workload: Pick<Workload, 'ttl' | 'contenders' | 'roles'>;
+  readonly workload: Pick<Workload, 'ttl' | 'contenders' | 'roles' | 'contract'>;
   readonly servers: LockServers;
 }
 
@@ -96,7 +97,7 @@ const connect = async (
   const linkedLookup = open(new KeyLookup(linkedServers, { ...lookupOptions, limit: clients.answerLimit }));
   const isFirst = contender.incarnation === 1;
   await Promise.all([lookup, linkedLookup].map((one) => one.connected(isFirst ? CONNECT_LIMIT : RECONNECT_LIMIT)));
-  const { ttl, contenders } = contender.workload;
+  const { ttl, contenders, contract = MUTEX } = contender.workload;
   const { hosts } = await openHostNames(contender.servers.announced ?? [], source, open);
   const driverContext = {
     hosts,
@@ -111,7 +112,10 @@ const connect = async (
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
   const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
-  const driver = open(await (traits && isFirst ? startWarm(start, askersOf(contender.workload, contender.name), mayBeStarting) : start()));
+  // A warm-up would use up a period, or leave a leader's record that keeps the others out.
+  const warmUp = contract.oncePer || contract.leader ? awaitRequest : acquireOnce;
+  const askers = askersOf(contender.workload, contender.name);
+  const driver = open(await (traits && isFirst ? startWarm(start, askers, warmUp, mayBeStarting) : start()));
   const key = isSeen ? traits?.key : undefined;
   const answering = isSeen || !traits ? [] : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
@@ -119,7 +123,8 @@ const connect = async (
     lookup,
     refusals: async () =>
       key === undefined ? (await Promise.all(answering.map((one) => one.refusal()))).flat() : linkedLookup.refusals(key),
-    key,
+    // The value of a key with several holders does not show this contender's lease.
+    key: hasOneHolder(contract) ? key : undefined,
     ttl,
     hasLease: !clients.sessions && (!traits || hasLease(traits)),
     attemptLength: isSeen ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders) : UNSEEN_ATTEMPT,
@@ -159,7 +164,7 @@ export const startService = (
     const environment = {
       ...context.environment,
       ...writeClientFiles(addresses, dirname(history), name),
-      ...variablesOf(name, { ...context, addresses, ttl }),
+      ...variablesOf({ name, workload }, { ...context, addresses, ttl }),
     };
     const output = join(logs, serviceOutputOf(name));
     const service = open(await ServiceProcess.start({ command: source.command, load: source.service?.load, environment, output }));
@@ -174,6 +179,7 @@ export const startService = (
 const startWarm = async (
   start: () => Promise<LockDriver>,
   askers: readonly string[],
+  warmUp: typeof acquireOnce,
   mayBeStarting: () => boolean,
 ): Promise<LockDriver> => {
   for (;;) {
@@ -181,7 +187,7 @@ const startWarm = async (
     try {
       driver = await start();
       for (const [index, name] of askers.entries())
-        while (!(await acquireOnce(driver.asker(index + 1), name)) && mayBeStarting()) await pause(WARM_UP_RETRY);
+        while (!(await warmUp(driver.asker(index + 1), name)) && mayBeStarting()) await pause(WARM_UP_RETRY);
       return driver;
     } catch (error) {
       await driver?.[Symbol.asyncDispose]();
@@ -189,6 +195,11 @@ const startWarm = async (
       else if (!(error instanceof EndedError && error.wasAcquiring)) throw error;
     }
   }
+};
+
+const awaitRequest = async (driver: AskerDriver): Promise<boolean> => {
+  await driver.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
+  return true;
 };
 
 /** @returns whether the lock was granted; then it has been released */
@@ -212,29 +223,47 @@ interface DriverContext {
   readonly ttl: Millis;
 }
 
-const variablesOf = (contender: string, { addresses, lockName, ttl, workLog }: Omit<DriverContext, 'word'>): Record<string, string> => ({
-  ...addresses.variables,
-  LOCK_KEY: lockName,
-  LOCK_TTL_MS: String(ttl),
-  CONTENDER: contender,
-  REDLOCK_CHAOS_EVENTS: workLog,
-});
+const variablesOf = (
+  { name, workload }: Pick<ContenderContext, 'name' | 'workload'>,
+  { addresses, lockName, ttl, workLog }: Omit<DriverContext, 'word'>,
+): Record<string, string> => {
+  const { permits, oncePer } = workload.contract ?? MUTEX;
+  const { shared, timer = 0 } = workload.roles?.[name] ?? {};
+  return {
+    ...addresses.variables,
+    LOCK_KEY: lockName,
+    LOCK_TTL_MS: String(ttl),
+    CONTENDER: name,
+    REDLOCK_CHAOS_EVENTS: workLog,
+    ...(permits && { LOCK_PERMITS: String(permits) }),
+    ...(oncePer && { LOCK_PERIOD_MS: String(oncePer.length), TIMER_OFFSET_MS: String(timer) }),
+    ...(shared && { LOCK_SHARED: '1' }),
+  };
+};
 
 const startDriver = async (source: CustomLock['source'], contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
-  const { name } = contender;
+  const { name, workload } = contender;
+  const { permits, readWrite, oncePer, reentrant } = workload.contract ?? MUTEX;
+  const role = workload.roles?.[name] ?? {};
   const { addresses, lockName, word, ttl, hosts = new Map() } = context;
   const environment = { ...context.environment, ...writeClientFiles(addresses, dirname(contender.history), name) };
+  const isPreflight = word === undefined;
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
     resolveInThisProcess(hosts);
     const { variables: _, files: __, ...moduleAddresses } = addresses;
-    return ModuleDriver.connect(source.file, { ...moduleAddresses, ttl, contender: name }, lockName);
+    const promised = { ...(permits && { permits }), ...(oncePer && { period: oncePer.length }) };
+    return ModuleDriver.connect(source.file, { ...moduleAddresses, ...promised, ttl, contender: name }, lockName, {
+      shared: role.shared === true,
+      innerRelease: reentrant && (isPreflight ? 'after-exit' : 'before-enter'),
+    });
   }
   return new ProgramDriver({
     command: commandWithHosts(hosts, source.command),
-    environment: { ...environment, ...variablesOf(name, context) },
+    environment: { ...environment, ...variablesOf(contender, context), ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }) },
     word,
     lockName,
+    hasNoReaders: !isPreflight && !readWrite,
     log: (text) => void process.stdout.write(text),
   });
 };

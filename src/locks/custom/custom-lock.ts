@@ -122,7 +122,7 @@ export class ObservedCustomLock implements Lock {
     }
   }
 
-  async #granted({ token, fencing, validity, holder }: DriverGrant): Promise<Granted> {
+  async #granted({ token, fencing, validity, holder, shared }: DriverGrant): Promise<Granted> {
     const { key, clock } = this.#options;
     const enteredAt = clock.now();
     this.#isHolding = true;
@@ -134,6 +134,7 @@ export class ObservedCustomLock implements Lock {
       enteredAt,
       ...(fencing !== undefined && { fencing }),
       ...(holder && { holder }),
+      ...(shared && { shared }),
     } as const satisfies Granted;
     if (key === undefined) return grant;
     let lease = await this.#lookUpLease(key, token);

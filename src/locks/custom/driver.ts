@@ -1,10 +1,11 @@
 /** Drives a custom lock: a program that reports what it does, or a module whose functions are called. */
+import type { StatedClaim } from '../../model/contract.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import type { HolderStatus } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 
 /** The driver has the lock. Every detail is optional. */
-export interface DriverGrant {
+export interface DriverGrant extends StatedClaim {
   readonly token?: string;
   /** A non-negative integer in decimal. */
   readonly fencing?: string;

@@ -4,13 +4,16 @@ import type { OwnLock } from '../../model/lock-module.ts';
 import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
 import { parseFencingToken } from './fencing-token.ts';
 
-type Operation<Subject> = (subject: Subject, signal: AbortSignal) => unknown;
+type Operation<Subject> = (subject: Subject, signal: never) => unknown;
 
 export const takesSignal = (operation: Operation<never>): boolean => operation.length >= 2;
 
+/** `(key, { shared } = {})` has a length of 1. */
+const takesShared = (operation: Operation<never>): boolean => /^[^)]*,\s*\{[^}]*\bshared\b/.test(String(operation));
+
 /** A function that declares no signal gets none: its second parameter may be an optional one with another meaning. */
 const call = <Subject>(lock: OwnLock, operation: Operation<Subject>, subject: Subject, signal = new AbortController().signal): unknown =>
-  Reflect.apply(operation, lock, takesSignal(operation) ? [subject, signal] : [subject]);
+  Reflect.apply(operation, lock, takesSignal(operation) || takesShared(operation) ? [subject, signal] : [subject]);
 
 export class ModuleAsker implements AskerDriver {
   readonly #lock: OwnLock;
@@ -19,8 +22,12 @@ export class ModuleAsker implements AskerDriver {
   readonly extend?: () => Promise<void>;
   /** The first detail of a grant that cannot be honoured. */
   unreadable: string | undefined;
+  /** Its `acquire` has looked at `shared`, so it is a read-write lock. */
+  hasReadShared = false;
+  readonly #shared: boolean;
 
-  constructor(lock: OwnLock, key: string) {
+  constructor(lock: OwnLock, key: string, shared = false) {
+    this.#shared = shared;
     this.#lock = lock;
     this.#key = key;
     if (lock.extend)
@@ -37,7 +44,7 @@ export class ModuleAsker implements AskerDriver {
   /** `acquire` returns nothing, or throws, where the lock is refused. */
   async acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal> {
     try {
-      this.#grant = await call(this.#lock, this.#lock.acquire, this.#key, cancel);
+      this.#grant = await call(this.#lock, this.#lock.acquire, this.#key, this.#withShared(cancel));
     } catch (error) {
       return { refused: messageOf(error) };
     }
@@ -46,11 +53,20 @@ export class ModuleAsker implements AskerDriver {
     const fencingToken = fencing === undefined ? undefined : parseFencingToken(String(fencing));
     if (fencing !== undefined && fencingToken === undefined) this.unreadable ??= `fencing=${fencing}`;
     return {
+      ...(this.#shared && this.hasReadShared && { shared: true }),
       ...(token !== undefined && { token }),
       ...(fencingToken !== undefined && { fencing: fencingToken }),
       ...(validity !== undefined && { validity }),
       ...(lost && { holder: { program: true, leaveSignal: lost, hasLeft: async () => false } }),
     };
+  }
+
+  #withShared(cancel = new AbortController().signal): AbortSignal {
+    const get = (): boolean => {
+      this.hasReadShared = true;
+      return this.#shared;
+    };
+    return Object.defineProperty(cancel, 'shared', { get, configurable: true });
   }
 
   async release(cancel?: AbortSignal): Promise<'released'> {

@@ -2,12 +2,13 @@
 
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { type Contract, contractOfClaim, isMutex, MUTEX, statedClaim } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { OwnLock, OwnLockContext, OwnLockModule } from '../../model/lock-module.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
-import { sharedLockError, sharingIn } from '../../model/sharing.ts';
 import type { AskerDriver, LockDriver } from './driver.ts';
 import { ModuleAsker, takesSignal } from './module-asker.ts';
+import { type InnerRelease, reentering } from './reentering.ts';
 
 interface ModuleExports {
   readonly default?: unknown;
@@ -34,13 +35,17 @@ export const importFile = async (file: string): Promise<ModuleExports> => {
 export const loadModule = async (file: string): Promise<OwnLockModule> => {
   const exported = await importFile(file);
   const { default: connect, on } = exported;
-  const sharing = sharingIn({ ...exported });
-  if (sharing !== undefined) throw sharedLockError(file, sharing);
+  const claim = statedClaim({ ...exported });
+  if (typeof claim === 'string') throw new UsageError(`${file}: it exports ${claim}, and that is no number of permits`);
   if (typeof connect !== 'function')
     throw new UsageError(`${file}: its default export is not a function`, {
       hint: 'export default ({ nodes, ttl }) => ({ acquire: (key) => …, release: (lock) => … });',
     });
-  return { connect: connect as OwnLockModule['connect'], ...(on !== undefined && { on: [on].flat().map(String) }) };
+  return {
+    connect: connect as OwnLockModule['connect'],
+    contract: contractOfClaim(claim),
+    ...(on !== undefined && { on: [on].flat().map(String) }),
+  };
 };
 
 /** Names the missing package, or the line of the error. */
@@ -53,12 +58,26 @@ const unloadable = (file: string, error: unknown): UsageError => {
   return new UsageError(`${file}${line === undefined ? '' : `, line ${line}`}: ${first}`);
 };
 
+/** How this contender uses the lock. */
+interface ModuleUse {
+  /** It is a reader. */
+  readonly shared?: boolean;
+  /** Set if it takes the lock twice. */
+  readonly innerRelease?: InnerRelease | undefined;
+}
+
 export class ModuleDriver implements LockDriver {
   readonly #lock: OwnLock;
   readonly #key: string;
   readonly #askers = new Map<number, ModuleAsker>();
 
-  constructor(lock: OwnLock, key: string) {
+  readonly #contract: Contract;
+  readonly #use: ModuleUse;
+
+  /** `contract`: what the module's exports promise. */
+  constructor(lock: OwnLock, key: string, contract = MUTEX, use: ModuleUse = {}) {
+    this.#contract = contract;
+    this.#use = use;
     this.#lock = lock;
     this.#key = key;
   }
@@ -66,27 +85,32 @@ export class ModuleDriver implements LockDriver {
   get traits(): LockDriver['traits'] {
     const { askers = MOST_ASKERS, acquire, release } = this.#lock;
     const unreadable = this.#askers.get(1)?.unreadable;
+    const readWrite = this.#askers.get(1)?.hasReadShared || undefined;
+    const contract = { ...this.#contract, ...(readWrite && { readWrite }) };
     return {
       word: this.#key,
+      ...(!isMutex(contract) && { contract }),
       asks: true,
-      ...(askers >= 2 && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
-      ...([acquire, release].some(takesSignal) && { cancels: true }),
+      // A reentrant lock object takes all its callers for one holder.
+      ...(askers >= 2 && !this.#use.innerRelease && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
+      ...([...(readWrite ? [] : [acquire]), release].some(takesSignal) && { cancels: true }),
       ...(unreadable !== undefined && { unreadable }),
     };
   }
 
-  static async connect(file: string, context: OwnLockContext, key: string): Promise<ModuleDriver> {
-    const { connect } = await loadModule(file);
+  static async connect(file: string, context: OwnLockContext, key: string, use: ModuleUse = {}): Promise<ModuleDriver> {
+    const { connect, contract } = await loadModule(file);
     const lock = await connect(context);
     if (typeof lock?.acquire !== 'function' || typeof lock.release !== 'function')
       throw new UsageError(`${file}: the lock that its function returns needs acquire and release`);
-    return new ModuleDriver(lock, key);
+    return new ModuleDriver(lock, key, contract, use);
   }
 
   asker(number: number): AskerDriver {
-    const asker = this.#askers.get(number) ?? new ModuleAsker(this.#lock, this.#key);
+    const asker = this.#askers.get(number) ?? new ModuleAsker(this.#lock, this.#key, this.#use.shared);
     this.#askers.set(number, asker);
-    return asker;
+    const { shared, innerRelease } = this.#use;
+    return innerRelease ? reentering(asker, new ModuleAsker(this.#lock, this.#key, shared), innerRelease) : asker;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,7 +3,9 @@
  * After `try` and `enter` it waits for a line on standard input, which lets it acquire or release the lock. docs/lock-interface.md has the whole
  * protocol. This file runs the process, and passes each message to its asker.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
+import { type Contract, contractOfClaim, isMutex, MUTEX } from '../../model/contract.ts';
 import { within } from '../../model/deadline.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
@@ -25,6 +27,8 @@ export interface ProgramOptions {
   readonly word: string | undefined;
   /** `LOCK_KEY` in the program's environment: most programs use it as their word. */
   readonly lockName: string;
+  /** The run takes it for a lock with one holder. */
+  readonly hasNoReaders?: boolean;
   /** Gets the program's other output. */
   readonly log: (text: string) => void;
 }
@@ -42,6 +46,7 @@ export class ProgramDriver implements LockDriver {
   #endReason: string | undefined;
   #entersUnasked = false;
   #unreadable: string | undefined;
+  #contract: Contract = MUTEX;
 
   constructor(options: ProgramOptions) {
     this.#options = options;
@@ -78,6 +83,7 @@ export class ProgramDriver implements LockDriver {
       asks: askers > 0,
       ...(askers > 1 && { askers }),
       ...(this.asker(1).isCancellable && { cancels: true }),
+      ...(!isMutex(this.#contract) && { contract: this.#contract }),
       ...(this.#entersUnasked && { entersUnasked: true }),
       ...(this.#unreadable !== undefined && { unreadable: this.#unreadable }),
     };
@@ -127,7 +133,11 @@ export class ProgramDriver implements LockDriver {
   }
 
   #receive(message: ProgramMessage, line: string): void {
-    const mistake = this.#misnamed(message);
+    if (message.type === 'enter') this.#contract = { ...this.#contract, ...contractOfClaim(message) };
+    const isUnexpectedReader = message.type === 'enter' && message.shared && this.#options.hasNoReaders;
+    const mistake = isUnexpectedReader
+      ? 'it entered as a reader, which it did not in the preflight: add --read-write'
+      : this.#misnamed(message);
     if (mistake !== undefined) {
       this.#lastLogLine = line.trim().slice(0, 300);
       this.#end(mistake);

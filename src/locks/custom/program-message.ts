@@ -1,15 +1,15 @@
 /** Finds messages about the lock in a program's output, such as `try orders` or `enter orders fencing=12`. */
-import { sharingIn } from '../../model/sharing.ts';
+import { type StatedClaim, statedClaim } from '../../model/contract.ts';
 import type { Millis } from '../../model/time.ts';
 import { parseFencingToken } from './fencing-token.ts';
 
-interface EnterMessage {
+interface EnterMessage extends StatedClaim {
   readonly type: 'enter';
   readonly key: string;
   readonly token?: string;
   readonly fencing?: string;
   readonly validity?: Millis;
-  /** The first detail that cannot be honoured, such as `fencing=none` or `permits=3`. */
+  /** The first detail that cannot be honoured, such as `fencing=none`. */
   readonly unreadable?: string;
 }
 
@@ -34,7 +34,7 @@ export type ProgramMessage = UnnamedMessage & { readonly asker?: number };
 
 const MESSAGE = /^(try|enter|refused|lost|renewed|unreleased)\s+(\S+)\s*(.*)$/i;
 const ASKER = /(?:^|\s)as=([1-9]\d*)(?=\s|$)/i;
-const TRY_DETAIL = /^(?:cancellable|as=.*)$/i;
+const TRY_DETAIL = /^(?:cancellable|shared|as=.*)$/i;
 
 /** `name=value`, in any order. */
 const detailsIn = (text: string): ReadonlyMap<string, string> =>
@@ -58,7 +58,7 @@ const messageFrom = (type: string, key: string, rest: string): UnnamedMessage | 
 const tryMessage = (key: string, words: readonly string[]): TryMessage | undefined => {
   if (!words.every((word) => TRY_DETAIL.test(word))) return undefined;
   const unreadable = words.find((word) => word.includes('='));
-  const isCancellable = words.some((word) => !word.includes('='));
+  const isCancellable = words.some((word) => word.toLowerCase() === 'cancellable');
   return { type: 'try', key, ...(isCancellable && { cancellable: true }), ...(unreadable !== undefined && { unreadable }) };
 };
 
@@ -69,13 +69,14 @@ const enterMessage = (key: string, rest: string): EnterMessage => {
   const validity = Number(details.get('validity') || Number.NaN);
   const read = { ...(fencing !== undefined && { fencing }), ...(Number.isFinite(validity) && { validity }) };
   const noNumber = ['fencing', 'validity'].find((name) => details.has(name) && !(name in read));
-  const sharing = sharingIn({ ...Object.fromEntries(details), ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }) });
-  const unreadable = sharing ?? (noNumber && `${noNumber}=${details.get(noNumber)}`);
+  const claim = statedClaim({ ...Object.fromEntries(details), ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }) });
+  const unreadable = typeof claim === 'string' ? claim : noNumber && `${noNumber}=${details.get(noNumber)}`;
   return {
     type: 'enter',
     key,
     ...(token && { token }),
     ...read,
+    ...(typeof claim !== 'string' && claim),
     ...(unreadable !== undefined && { unreadable }),
   };
 };

@@ -1,5 +1,6 @@
 /** The first line of a history. It has everything that judging the rest needs. */
 
+import { hasOneHolder } from '../../model/contract.ts';
 import { hasHiddenLease, isSelfDriven } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import { askerNames, isLongWork } from '../../model/scenario.ts';
@@ -28,7 +29,9 @@ export const beginLineOf = (
   const { grants, needs } = ARRANGEMENTS[topology];
   const traits = lock.customLock?.traits;
   const hasSessions = clientsOf(topology)?.sessions === true;
-  const isUnseen = !can(topology, 'protocol');
+  const { contract } = story.workload;
+  // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
+  const isUnseen = !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
   return {
     type: 'begin',
     version: HISTORY_VERSION,
@@ -39,13 +42,14 @@ export const beginLineOf = (
     infra: infraOf(deployment),
     seed,
     keys,
+    ...(contract && { contract }),
     ...(lock.lease && !isUnseen ? { ttl } : (lock.lease || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),
     ...(isUnseen && { unseen: true }),
     ...((traits ? traits.renews : hasSessions) && { renewed: true }),
     ...(fenced && { fenced: true }),
     ...(lock.stores && { stores: lock.stores }),
-    ...(traits?.staysWhenFree && { staysWhenFree: true }),
+    ...((traits?.staysWhenFree || contract?.leader) && { staysWhenFree: true }),
     contenders: askerNames(story.workload),
     ...(isSelfDriven(traits) && { work: true }),
     ...(traits?.service && { witness: witnessOf(traits.service) }),

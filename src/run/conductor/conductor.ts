@@ -111,7 +111,7 @@ export class Conductor implements Disposable {
     this.#phase('topology', true, await clusterInWords(cluster, plan), began);
     using observer = new Observer({
       cluster,
-      keys: this.#keys,
+      keys: this.#history.begin.unseen ? [] : this.#keys,
       watchesQueue: this.#options.deployment.usersServers?.kind !== 'external' && killsWaiters(plan),
       writer,
       clock,

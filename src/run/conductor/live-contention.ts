@@ -1,5 +1,7 @@
 /** Whether a contender has asked for the lock while another was inside. Without that, a run proves nothing. */
+
 import { Handovers } from '../../judge/checkers/coverage/handovers.ts';
+import type { LateCopies } from '../../judge/checkers/coverage/late-copies.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 
 export class LiveContention {
@@ -13,11 +15,16 @@ export class LiveContention {
   /** Set for self-driven programs that choose their own keys. */
   readonly #handovers: Handovers | undefined;
 
-  constructor(lockPer?: Begin['lockPer']) {
+  /** Set if the work is due once in each period. */
+  readonly #lateCopies: LateCopies | undefined;
+
+  constructor(lockPer?: Begin['lockPer'], lateCopies?: LateCopies) {
+    this.#lateCopies = lateCopies;
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
 
   observe(event: HistoryEvent): void {
+    this.#lateCopies?.see(event);
     if (event.type === 'enter') this.#handovers?.entered(event);
     if (event.type === 'exit') this.#handovers?.exited(event);
     if (event.type === 'death') this.#ended(event.contender);
@@ -34,6 +41,7 @@ export class LiveContention {
 
   /** Never true for a job queue, nor for an optimistic lock, which has no holder. */
   get isMissing(): boolean {
+    if (this.#lateCopies) return this.#lateCopies.contendedPeriods === 0;
     if (this.#handovers) return this.#handovers.contended === 0;
     return this.#hasAsked && this.#hasEntered && !this.#seen;
   }

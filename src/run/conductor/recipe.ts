@@ -1,7 +1,9 @@
 /** `run.json`: everything that a replay needs, including what was drawn from the seed. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { contractSchema } from '../../model/contract.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
@@ -43,6 +45,7 @@ const manners = z.object({
   sharesLinks: z.literal(true).optional(),
   renews: z.literal(true).optional(),
   staysWhenFree: z.literal(true).optional(),
+  contract: contractSchema.optional(),
   sameValue: z.boolean(),
   fenced: z.boolean(),
   givesUp: z.literal(true).optional(),

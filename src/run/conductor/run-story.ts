@@ -1,5 +1,9 @@
 /** Runs a story while contenders compete: the nemesis goes through its steps, every fault is healed, and the lock must work again. */
 
+import { Occupancy } from '../../history/occupancy.ts';
+import { RunPeriods } from '../../history/run-periods.ts';
+import { LateCopies } from '../../judge/checkers/coverage/late-copies.ts';
+import { MUTEX } from '../../model/contract.ts';
 import type { BypassError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import { randomFrom } from '../../model/random.ts';
@@ -15,6 +19,7 @@ import { Nemesis } from '../nemesis/nemesis.ts';
 import { NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Stage } from '../service/service-run.ts';
 import type { Contenders } from '../testbed/contenders.ts';
+import { fillPermits } from './fill-permits.ts';
 import { LiveContention } from './live-contention.ts';
 import { awaitRecovery } from './recovery.ts';
 import type { RunHistory } from './run-history.ts';
@@ -59,8 +64,12 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     random: randomFrom(seed, 'nemesis'),
     ...stage,
   });
-  const contention = new LiveContention(history.begin.lockPer);
+  const { begin } = history;
+  const { permits, oncePer } = begin.contract ?? MUTEX;
+  const contention = new LiveContention(begin.lockPer, oncePer && new LateCopies(new RunPeriods(oncePer, begin), begin.work === true));
+  const occupancy = new Occupancy(begin.contract);
   watch.onEvent((event) => contention.observe(event));
+  watch.onEvent((event) => occupancy.see(event));
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
     await awaitRecovery({
@@ -93,5 +102,9 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
   }
   if (injectedFaults.failure !== undefined) throw injectedFaults.failure;
   if (healed && !story.recovery.unhealed) await recover();
+  if (healed && permits && !begin.work && story.expect.kind !== 'unavailable') {
+    progress(`waiting for ${permits} holders at once`);
+    await fillPermits({ workload: story.workload, occupancy, contenders, watch, log, signal });
+  }
   return start;
 };

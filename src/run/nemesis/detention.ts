@@ -30,6 +30,8 @@ export interface DetentionOptions {
 export class Detention {
   readonly #options: DetentionOptions;
   readonly #holdObserver: HoldObserver;
+  /** Their exit gates belong to `Companions`. */
+  readonly #companions: readonly string[];
   /** The contenders in the critical section. */
   readonly #holders = new Set<string>();
   /** Contenders that held the lock already when a step for an `enter` was armed. Their exit gates close when they have left. */
@@ -39,6 +41,7 @@ export class Detention {
 
   constructor(options: DetentionOptions, workload: Workload) {
     this.#options = options;
+    this.#companions = workload.companions ?? [];
     this.#holdObserver = new HoldObserver(workload);
   }
 
@@ -75,9 +78,13 @@ export class Detention {
     return this.#open(this.#candidatesOf(step));
   }
 
+  get #askers(): readonly string[] {
+    return this.#options.contenders.askers.filter((name) => !this.#companions.includes(name));
+  }
+
   #candidatesOf({ when, detain }: Step): readonly string[] {
     if (!detain || when.on !== 'event') return [];
-    return when.by === undefined ? this.#options.contenders.askers : [when.by];
+    return when.by === undefined ? this.#askers : [when.by];
   }
 
   /** Call when the step was triggered or missed: from then on no more exit gates close for it. */
@@ -88,9 +95,9 @@ export class Detention {
   /** Opens the exit gates of all others. The holder is released when `until` has come; with `done`, when `release` is called. Its
    * gate opens by itself after `atMost`. */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
-    const { contenders, watch, signal, observationsWritten } = this.#options;
+    const { watch, signal, observationsWritten } = this.#options;
     this.#holdObserver.detain(holder);
-    await this.#open(contenders.askers.filter((name) => name !== holder));
+    await this.#open(this.#askers.filter((name) => name !== holder));
     if (until === 'done') return;
     const isOver = (): boolean => this.#holdObserver.isOver(holder, until);
     const release = async (): Promise<void> => {
@@ -123,7 +130,7 @@ export class Detention {
   }
 
   releaseAll(): Promise<void> {
-    return this.#open(this.#options.contenders.askers);
+    return this.#open(this.#askers);
   }
 
   /** Resolves when the detained holder has been released. */

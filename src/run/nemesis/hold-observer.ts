@@ -3,6 +3,7 @@
  * another contender entered too, or a server answered one. If its exit gate opens before that, the hold has tested nothing.
  * A holder that leaves by itself or dies is not reported here: the checks judge it.
  */
+import { Occupancy } from '../../history/occupancy.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { askerNames, type Detain, isContenderName, type Workload } from '../../model/scenario.ts';
 
@@ -33,19 +34,27 @@ export class HoldObserver {
   /** Contenders that wait at the acquire gate, since their role allows no more attempts. */
   readonly #outOfAttempts = new Set<string>();
 
+  readonly #occupancy: Occupancy;
+  /** The contract allows others beside a holder. Their grants and exits test nothing, unless they entered without room. */
+  readonly #allowsCompany: boolean;
+
   constructor(workload: Workload) {
     this.#workload = workload;
+    this.#occupancy = new Occupancy(workload.contract);
+    this.#allowsCompany = Boolean(workload.contract?.permits ?? workload.contract?.readWrite);
   }
 
   /** Must be called with every event of the history, in order. */
   see(event: HistoryEvent): void {
+    this.#occupancy.see(event);
     switch (event.type) {
       case 'enter':
-        this.#entered(event.writer);
+        this.#entered(event);
         break;
       case 'exit':
         this.#end(event.writer, 'left');
-        for (const hold of this.#openHolds(event.writer)) hold.exits.add(event.writer);
+        for (const hold of this.#openHolds(event.writer))
+          if (!this.#allowsCompany || hold.overlapped.has(event.writer)) hold.exits.add(event.writer);
         break;
       case 'death':
         this.#end(event.contender, 'left');
@@ -67,8 +76,9 @@ export class HoldObserver {
     }
   }
 
-  #entered(contender: string): void {
-    const otherHolds = [...this.#holds].filter(([name, { end }]) => name !== contender && end === undefined);
+  #entered({ writer: contender, shared }: EventOf<'enter'>): void {
+    const blockers = this.#occupancy.blockersOf(contender, { shared }).map(({ name }) => name);
+    const otherHolds = [...this.#holds].filter(([name, { end }]) => blockers.includes(name) && end === undefined);
     for (const [, hold] of otherHolds) hold.overlapped.add(contender);
     const overlapped = new Set(otherHolds.map(([name]) => name));
     this.#holds.set(contender, { end: undefined, overlapped, exits: new Set(), answered: new Set() });
@@ -107,8 +117,9 @@ export class HoldObserver {
     if (phase === 'proved' || phase === 'heal') for (const hold of this.#openHolds()) hold.answered.clear();
   }
 
-  #answer({ writer, f, answers = [] }: EventOf<'ok' | 'fail'>): void {
+  #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>): void {
     if (f !== 'acquire' || this.#askedSinceFault?.has(writer) === false) return;
+    if (this.#allowsCompany && (type === 'ok' || !this.#occupancy.isFull)) return;
     // No list of answers: the lock does not report them, but some server must have answered.
     if (answers.length > 0 && !answers.some(({ said }) => said === 'granted' || said === 'refused')) return;
     for (const hold of this.#openHolds(writer)) hold.answered.add(writer);
@@ -131,7 +142,7 @@ export class HoldObserver {
   }
 
   get #allOthersFinished(): boolean {
-    return this.#outOfAttempts.size === askerNames(this.#workload).length - 1;
+    return this.#outOfAttempts.size === askerNames(this.#workload).length - (this.#workload.companions?.length ?? 0) - 1;
   }
 
   /** Remembers the holder's present hold. The returned function says, in words, if its time ran out before the fault landed. */

@@ -20,6 +20,7 @@ import { checkFault } from '../faults/catalogue.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
 import type { AimableFault, AimedFault, FaultContext, Proof } from '../faults/fault.ts';
 import { AcquireGates } from './acquire-gates.ts';
+import { Companions } from './companions.ts';
 import { Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
 import { LateFaults } from './late-faults.ts';
@@ -69,6 +70,7 @@ export class Nemesis {
   readonly #promotions: Promotions;
   readonly #detention: Detention;
   readonly #trials: Trials | undefined;
+  readonly #companions: Companions;
   /** The healings of faults with a duration (`for`). */
   readonly #selfHealing: Promise<boolean>[] = [];
   /** The contender whose event last triggered a step: `the holder` in a scenario. */
@@ -90,6 +92,7 @@ export class Nemesis {
   constructor(options: NemesisOptions) {
     this.#options = options;
     this.#acquireGates = new AcquireGates(options.contenders, options.story.workload.waiting ?? []);
+    this.#companions = new Companions(options, this.#acquireGates);
     this.#promotions = new Promotions(options);
     const reportUntested = (step: string, why: string): void => options.log.milestone(step, 'missed', why);
     this.#detention = new Detention({ ...options, reportUntested }, options.story.workload);
@@ -129,6 +132,7 @@ export class Nemesis {
     if (gated) await this.#acquireGates.open();
     if (!succeeded) await this.#detention.releaseAll();
     await this.#detention.ended();
+    await this.#companions.dismiss();
     return (await Promise.all(this.#selfHealing)).every((healed) => healed) && succeeded;
   }
 
@@ -143,6 +147,7 @@ export class Nemesis {
   #see(event: HistoryEvent): void {
     this.#acquireGates.see(event);
     this.#detention.see(event);
+    this.#companions.see(event);
     this.#lateFaults.see(event);
     this.#trials?.see(event);
     if (event.type === 'enter') this.#enters += 1;
@@ -182,6 +187,7 @@ export class Nemesis {
       this.#triggeredBy = processOf(trigger.writer);
       this.#heldKey = 'key' in trigger ? trigger.key : undefined;
       if (step.detain) await this.#detention.detain(step.name, trigger.writer, step.detain);
+      if (trigger.type === 'enter') await this.#companions.join(step.name, trigger.writer);
     }
     // The next step's event may follow a `let` or a `heal` at once, so that step is armed before the action.
     const armsNextFirst = 'let' in step || 'heal' in step;

@@ -19,6 +19,7 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
     sentence: 'A lock of your own.',
     topologies: [on, ...TOPOLOGY_KINDS.filter((kind) => kind === `${on}-single`)],
     lease: hasLease(traits) && !clientsOf(on)?.sessions,
+    ...(traits.contract && { contract: traits.contract }),
     ...(traits.fenced && { fenced: true }),
     ...(clientsOf(on)?.leaseStep === 1_000 && { wholeSeconds: true }),
     options: {},

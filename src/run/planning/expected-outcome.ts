@@ -8,8 +8,18 @@ import type { TopologyKind } from '../../model/topology.ts';
 /** The first that exists: for a broken lock, for this lock by name, for its kind, for the story. */
 export const expectationOf = ({ broken = [], expect }: Scenario, story: Story, lock: LockDefinition): Expectation => {
   if (lock.customLock) return story.expect;
-  return broken.find(({ lock: name }) => name === lock.name)?.expect ?? expect?.[lock.name] ?? expectationOfKind(story, lock);
+  return (
+    broken.find(({ lock: name }) => name === lock.name)?.expect ??
+    expect?.[lock.name] ??
+    withRepeatedWork(expectationOfKind(story, lock), lock)
+  );
 };
+
+/** A fault that lets a second holder in repeats the work only if a timer fires in the rest of that period. */
+const withRepeatedWork = (expectation: Expectation, { contract }: LockDefinition): Expectation =>
+  contract?.oncePer && expectation.kind === 'violations' && expectation.required.length + expectation.allowed.length > 0
+    ? { ...expectation, required: [], allowed: [...expectation.required, ...expectation.allowed, { check: 'once-per' }] }
+    : expectation;
 
 /** The expectation for locks of this kind. */
 const expectationOfKind = ({ expectOf, expect: defaultExpectation }: Story, { fenced, lease }: LockDefinition): Expectation => {
@@ -22,5 +32,5 @@ const expectationOfKind = ({ expectOf, expect: defaultExpectation }: Story, { fe
 export const referenceOf = (story: Story, topology: TopologyKind, lock: LockDefinition): Reference => {
   const locksOnTopology = SOUND_LOCKS.filter(({ topologies }) => topologies.includes(topology));
   const { name } = locksOnTopology.find(({ lease }) => lease === lock.lease) ?? locksOnTopology[0] ?? lock;
-  return { lock: name, expectation: expectationOfKind(story, lock) };
+  return { lock: name, expectation: withRepeatedWork(expectationOfKind(story, lock), lock) };
 };

@@ -1,4 +1,5 @@
 /** What command-line options change in a story, and the checks of their values. */
+import type { Contract } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Expectation, Reference } from '../../model/expectation.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -14,6 +15,7 @@ export interface Overrides {
   readonly ttl?: Millis;
   /** How long each holder works. */
   readonly holdTime?: Millis;
+  readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;
   /** From a replayed run; `null` if that has none. */

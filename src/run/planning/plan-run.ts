@@ -1,6 +1,7 @@
 /** Makes a run plan of a scenario and a lock, or refuses the pair before anything starts. */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { isSelfDriven } from '../../model/custom-lock.ts';
 import type { Expectation, Reference } from '../../model/expectation.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
@@ -12,6 +13,7 @@ import { withDrawnFaults } from './drawn-faults.ts';
 import { expectationOf, referenceOf } from './expected-outcome.ts';
 import { findByName } from './find-by-name.ts';
 import { checkFit } from './fit/fit.ts';
+import { contractOf, forContract } from './for-contract.ts';
 import { forCustomLock, withNewcomer, withRequestedLease } from './for-custom-lock.ts';
 import { forServerCount } from './for-server-count.ts';
 import { withHoldTime, withTtl } from './hold-time.ts';
@@ -40,7 +42,8 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   const isReplay = overrides.reference !== undefined;
   const definition = typeof lockOrName === 'string' ? findByName('lock', lockOrName, LOCKS) : lockOrName;
   const { topology, story: original } = chooseStory(scenario, definition, externalServers);
-  checkFit(scenario.name, { story: original, topology, lock: definition, externalServers, holdTime, isReplay });
+  const contract = contractOf(definition, overrides.contract, original.workload.contract);
+  checkFit(scenario.name, { story: original, topology, lock: definition, contract, externalServers, holdTime, isReplay });
   // With `--on zookeeper`, a custom lock also runs on a single ZooKeeper where the scenario needs one.
   const customLock = definition.customLock && { ...definition.customLock, on: topology };
   const lock = customLock ? { ...definition, customLock } : definition;
@@ -57,6 +60,7 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   checkLease(story.workload.ttl, original.workload.ttl, lock, lockOptions);
   if (customLock && !isReplay) story = withNewcomer(story);
   if (holdTime !== undefined) story = withHoldTime(story, holdTime, customLock?.traits.extends ?? true);
+  story = forContract(story, contract, isSelfDriven(customLock?.traits));
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);

@@ -25,6 +25,10 @@ export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
 
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean => when.on === 'event' && when.type === type;
 
+/** Its steps depend on which contender holds the lock. */
+export const namesContenders = ({ steps, workload }: Story): boolean =>
+  workload.roles !== undefined || steps.some(({ when }) => when.on === 'event' && when.by !== undefined);
+
 /** Its holders extend their leases on demand. */
 export const isExtended = ({ workload: { extend, roles = {} } }: Story): boolean =>
   extend !== undefined || Object.values(roles).some((role) => role.extend !== undefined);

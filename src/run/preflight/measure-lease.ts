@@ -16,7 +16,7 @@ import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
 import { checkLinksAreUsed, endHold, FIRST_GRANT, firstEnter, holdAgain, isEnter, reportedTraits, SILENT_WAIT } from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
-import { checkSecondCopyAsks } from './second-copy.ts';
+import { checkSecondCopyAsks, SEMAPHORE_QUESTION } from './second-copy.ts';
 import { checkBytesWereSent, checkUnusedLinks, type LinkUse } from './unused-links.ts';
 
 export interface OpaqueServerOptions extends PreflightOptions {
@@ -110,10 +110,14 @@ const findTraits = async (source: Source, options: OpaqueServerOptions): Promise
       hint: 'Let it print `try` and `enter`: `redlock-chaos init python` writes an example.',
     });
   await bed.rest(UNGATED_HOLD);
-  const reported = await reportedTraits(contenders, name);
+  const reported = await reportedTraits(contenders, name, options.contract);
   const { word } = reported;
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
-  const lease = needsLease ? await measureLease(bed, name, word, { askedTtl, say }) : NO_LEASE;
+  // The next holder shows the end of a lease only if that lease had kept it out.
+  const isMeasurable = !reported.contract?.permits && !reported.contract?.oncePer;
+  if (needsLease && !isMeasurable)
+    say(`The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`);
+  const lease = !needsLease ? NO_LEASE : isMeasurable ? await measureLease(bed, name, word, { askedTtl, say }) : { ownTtl: askedTtl };
   // The name in LOCK_KEY changes with each run.
   const key = word === bed.lockName ? word : '';
   const servers = { serverNames: serverNamesOf(usersServers), ...(sharesLinks(usersServers) && { sharesLinks: true as const }) };
@@ -154,7 +158,7 @@ const measureLease = async (bed: PreflightBed, name: string, word: string, { ask
   bed.mark();
   await contenders.gate(SECOND_COPY, 'acquire', 'open');
   if ((await entryOf('its second copy to be refused', SECOND_COPY, intrusionLimit)) !== undefined) {
-    say(`${name}: two copies were inside at once, and nothing had been done to them.`);
+    say(`${name}: two copies were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`);
     return NO_LEASE;
   }
 

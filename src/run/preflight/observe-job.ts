@@ -1,11 +1,10 @@
 /** Finds the traits of a self-driven program: it does one job, and the servers show the lease of its lock. */
 
-import { parseObject } from '../../history/parse-object.ts';
+import { type Contract, contractOfClaim, hasOneHolder, isMutex } from '../../model/contract.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { EventOf } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
-import { sharedLockError, sharingIn } from '../../model/sharing.ts';
 import { type Millis, millis, nanos } from '../../model/time.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import { jobLocksOf, type SeenJob } from './job-locks.ts';
@@ -23,16 +22,15 @@ const FORMAT = 'Write one line for each, such as {"who":"c1/job-7","type":"enter
 const MOST_JOBS = 5;
 const ANOTHER_JOB_LIMIT: Millis = 5_000;
 
-export const unreadableWorkLog = (name: string, line: string): UsageError => {
-  const sharing = sharingIn({ ...parseObject(line) });
-  if (sharing !== undefined) return sharedLockError(name, sharing);
-  return new UsageError(`${name} wrote a line to REDLOCK_CHAOS_EVENTS that cannot be read: ${line.slice(0, 200)}`, { hint: FORMAT });
-};
+export const unreadableWorkLog = (name: string, line: string): UsageError =>
+  new UsageError(`${name} wrote a line to REDLOCK_CHAOS_EVENTS that cannot be read: ${line.slice(0, 200)}`, { hint: FORMAT });
 
 /** A job queue may store other keys that expire. The lock's lease is the one that the preflight asked for, or else the longest. */
-const leaseOfWork = async (bed: PreflightBed, held: Keys): Promise<Pick<LockTraits, 'ownTtl'>> => {
+const leaseOfWork = async (bed: PreflightBed, held: Keys, contract: Contract): Promise<Pick<LockTraits, 'ownTtl'>> => {
   const expiringKeys = [...held.keys()].filter((key) => expires(held, key));
-  const leases = (await removedKeys(bed, expiringKeys)).map((key) => leaseOf([held], key));
+  // A key stays while it has other holders, or for the rest of its period.
+  const isRemoved = hasOneHolder(contract) && !contract.leader;
+  const leases = (isRemoved ? await removedKeys(bed, expiringKeys) : expiringKeys).map((key) => leaseOf([held], key));
   if (leases.length === 0) return { ownTtl: null };
   return leases.find(({ ownTtl }) => ownTtl === undefined) ?? { ownTtl: Math.max(...leases.map(({ ownTtl }) => ownTtl ?? 0)) };
 };
@@ -71,7 +69,13 @@ const watchWholeJob = async (bed: PreflightBed, name: string, on: TopologyKind, 
   return job;
 };
 
-export const observeJob = async (bed: PreflightBed, name: string, on: TopologyKind, first: EventOf<'enter'>): Promise<LockTraits> => {
+export const observeJob = async (
+  bed: PreflightBed,
+  name: string,
+  on: TopologyKind,
+  first: EventOf<'enter'>,
+  stated?: Contract,
+): Promise<LockTraits> => {
   if (processOf(first.writer) !== FIRST_COPY)
     throw new UsageError(`${name} calls itself ${processOf(first.writer)} in REDLOCK_CHAOS_EVENTS, but its name is ${FIRST_COPY}`, {
       hint: 'Begin `who` with the value of CONTENDER, as in c1/job-7.',
@@ -83,7 +87,11 @@ export const observeJob = async (bed: PreflightBed, name: string, on: TopologyKi
       hint: 'Write each line at once, without a buffer. Let a piece of work take a few seconds, so that faults can happen during it.',
     });
   if (job.held.size === 0) throw noKeyFound(name, on);
-  const [lease, jobLocks] = await Promise.all([leaseOfWork(bed, job.held), can(on, 'redis') ? jobLocksOf(bed, job) : undefined]);
+  const claims = bed.events.flatMap((event) => (event.type === 'enter' ? contractOfClaim(event) : []));
+  const contract: Contract = Object.assign({}, ...claims, stated);
+  // A key with several holders does not show the lease of one job.
+  const jobLocksIn = () => (hasOneHolder(contract) ? jobLocksOf(bed, job) : { jobLock: null });
+  const [lease, jobLocks] = await Promise.all([leaseOfWork(bed, job.held, contract), can(on, 'redis') ? jobLocksIn() : undefined]);
   return {
     word: first.key,
     key: '',
@@ -91,6 +99,7 @@ export const observeJob = async (bed: PreflightBed, name: string, on: TopologyKi
     sameValue: false,
     fenced: false,
     jobDuration,
+    ...(!isMutex(contract) && { contract }),
     ...lease,
     ...(lease.ownTtl !== null && jobLocks),
   };

@@ -3,13 +3,13 @@
  * During the second hold another copy asks for the lock, which shows whether it is refused.
  */
 
+import { type Contract, hasOneHolder, isMutex, MUTEX } from '../../model/contract.ts';
 import { type CustomLock, type LockTraits, PREFLIGHT_TTL, type ReportedTraits, type Source } from '../../model/custom-lock.ts';
 import { BypassError, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
 import { list } from '../../model/phrases.ts';
 import type { Workload } from '../../model/scenario.ts';
-import { sharedLockError, sharingIn } from '../../model/sharing.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -20,6 +20,7 @@ import { actsAsService, LOAD_HINT, observeService } from './observe-service.ts';
 import {
   expires,
   hasExpired,
+  isRenewed,
   keyGoneBeforeEnter,
   keyOfLock,
   leaseOf,
@@ -77,7 +78,7 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     await bed.prepare(source, on, WORKLOAD);
     const { contenders, servers } = bed;
     if (service) {
-      const traits = await observeService({ bed, name, on, options: service, say: options.say });
+      const traits = await observeService({ contract: options.contract, bed, name, on, options: service, say: options.say });
       await checkLinksAreUsed(bed, name, options.say);
       return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
     }
@@ -90,11 +91,13 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     const isSelfDriven = processOf(enter.writer) !== enter.writer;
     if (isSelfDriven) {
       if (isConfined) throw ownWorkOnExternalServers(name);
-      const traits = await observeJob(bed, name, on, enter);
+      const traits = await observeJob(bed, name, on, enter, options.contract);
       return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
     }
-    const hold = await inspectFirstHold(bed, name, on, before, enter);
-    const traits = await inspectSecondHold(bed, name, on, hold, isConfined);
+    const hold = await inspectFirstHold(bed, name, on, before, enter, options);
+    const traits = hold.reported.contract?.oncePer
+      ? await inspectPeriodicHold(bed, name, hold)
+      : await inspectSecondHold(bed, name, on, hold, options);
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (cause) {
     if (!options.signal.aborted) await checkConfined(bed, name); // refused access may have caused the error
@@ -120,10 +123,9 @@ export const checkLinksAreUsed = async (
 };
 
 /** Must be called during the first hold. @throws UsageError for a mistake in what the program prints */
-export const reportedTraits = async (contenders: Contenders, name: string): Promise<FirstHold['reported']> => {
+export const reportedTraits = async (contenders: Contenders, name: string, stated?: Contract): Promise<FirstHold['reported']> => {
   const { asks, unreadable, ...reported } = await contenders.traits(FIRST_COPY);
   const { word } = reported;
-  if (unreadable !== undefined && sharingIn(Object.fromEntries([unreadable.split('=')]))) throw sharedLockError(name, unreadable);
   if (unreadable !== undefined)
     throw new UsageError(`${name} entered ${word} with ${unreadable}, and that is no whole number`, {
       hint: 'A fencing token is a whole number, such as fencing=12, and a validity is in milliseconds, such as validity=5800.',
@@ -132,7 +134,8 @@ export const reportedTraits = async (contenders: Contenders, name: string): Prom
     throw new UsageError(`${name} printed \`enter ${word}\` without \`try ${word}\` before it`, {
       hint: 'Print `try` before each attempt, and then read a line from standard input.',
     });
-  return reported;
+  const contract = { ...reported.contract, ...stated };
+  return { ...reported, ...(!isMutex(contract) && { contract }) };
 };
 
 interface FirstHold {
@@ -154,6 +157,7 @@ const inspectFirstHold = async (
   on: TopologyKind,
   before: Keys,
   enter: EventOf<'enter'>,
+  { contract: stated, say }: PreflightOptions,
 ): Promise<FirstHold> => {
   const { servers, contenders } = bed;
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
@@ -161,7 +165,7 @@ const inspectFirstHold = async (
   let held = await servers.keys();
   const events = await servers.keyEvents();
   await bed.rest(UNGATED_HOLD);
-  const reported = await reportedTraits(contenders, name);
+  let reported = await reportedTraits(contenders, name, stated);
   const { word } = reported;
   const newKeysIn = (keys: Keys): string[] => [...keys.keys()].filter((key) => valueIn(before, key) !== valueIn(keys, key));
   let newKeys = newKeysIn(held);
@@ -174,19 +178,33 @@ const inspectFirstHold = async (
   if (newKeys.length > 0) bed.startSecondCopy();
   await endHold(bed, name, word);
   if (newKeys.length === 0) throw keyGoneBeforeEnter(name, word, events) ?? noKeyFound(name, on);
-  // Another key, such as a counter, may expire before the lock is released. So a key that is called like the lock comes first.
-  const namedKeys = newKeys.includes(word) ? await releasedKeys(bed, held, [word]) : [];
-  const released = namedKeys.length > 0 ? namedKeys : await releasedKeys(bed, held, newKeys);
-  if (released.length === 0)
-    throw new UsageError(`${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`, {
-      hint:
-        clientsOf(on)?.releaseHint ??
-        'Does it release the lock, and over the connection that took it? With a pool, that may be another one.',
-    });
+  const mayKeepKey = reported.contract?.leader ?? reported.contract?.oncePer;
+  let released = mayKeepKey ? newKeys : await keysOfRelease(bed, word, held, newKeys);
+  if (released.length === 0) {
+    if (!clientsOf(on)?.hasElections)
+      throw new UsageError(`${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`, {
+        hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
+      });
+    say(`${name} does not release its record, so it is tested as an election (--leader).`);
+    reported = { ...reported, contract: { ...reported.contract, leader: true } };
+    released = newKeys;
+  }
   // A program that does not wait may work for longer than its hold lasted. It then takes the line for its next attempt, and enters unasked.
   await bed.rest(UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT), 'a sign that it enters without permission');
   if ((await contenders.traits(FIRST_COPY)).entersUnasked) throw didNotWait(name, word);
   return { reported, key: keyOfLock(word, held, released), keysDuringHold: held, acquireTime };
+};
+
+/** Another key, such as a counter, may expire before the lock is released. So a key that is called like the lock comes first. */
+const keysOfRelease = async (bed: PreflightBed, word: string, held: Keys, newKeys: readonly string[]): Promise<readonly string[]> => {
+  const namedKeys = newKeys.includes(word) ? await releasedKeys(bed, held, [word]) : [];
+  return namedKeys.length > 0 ? namedKeys : releasedKeys(bed, held, newKeys);
+};
+
+/** The lock is not granted again before the next period, so one hold must show its traits. */
+const inspectPeriodicHold = async (bed: PreflightBed, name: string, { reported, key, keysDuringHold }: FirstHold): Promise<LockTraits> => {
+  await checkSecondCopyAsks(bed, name, reported.word);
+  return { ...reported, key, ...leaseOf([keysDuringHold], key), sameValue: false, fenced: false };
 };
 
 /** The copy holds the lock again, and a second copy asks for it. This shows the lease, and whether each holder writes a value of its own. */
@@ -195,19 +213,25 @@ const inspectSecondHold = async (
   name: string,
   on: TopologyKind,
   { reported, key, keysDuringHold: held, acquireTime }: FirstHold,
-  isConfined: boolean,
+  { confinedOn, say }: PreflightOptions,
 ): Promise<LockTraits> => {
   const { servers } = bed;
+  const { contract = MUTEX } = reported;
+  const isConfined = confinedOn !== undefined;
   await checkSecondCopyAsks(bed, name, reported.word);
   const free = await servers.keys();
-  const heldAgain = await holdAgain(bed);
+  // A leader may have to wait for its own lease.
+  const heldAgain = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
   const value = valueIn(heldAgain, key);
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
   const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
+  // No run will observe the lease of a key with several holders, so its renewal must show here.
+  const renews = !session && !hasOneHolder(contract) && (await isRenewed(bed, key, lease));
+  if (!session && !hasOneHolder(contract) && !renews) await holdAnew(bed, name, reported.word);
   const patience = can(on, 'queues') ? QUEUE_PATIENCE : 0;
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
-  const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience };
+  const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience, contract, say };
   const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
   await checkConfined(bed, name);
   const waitsForDisk = await servers.hasWaitedFor('disk');
@@ -215,6 +239,7 @@ const inspectSecondHold = async (
     ...reported,
     key,
     ...lease,
+    ...(renews && { renews }),
     ...(free.has(key) && !expires(free, key) && { staysWhenFree: true }),
     sameValue: keepsValue && (secondValue === undefined || secondValue === value),
     ...secondCopy,
@@ -282,10 +307,16 @@ const checkConfined = async (bed: PreflightBed, name: string): Promise<void> => 
   });
 };
 
-export const holdAgain = async (bed: PreflightBed): Promise<Keys> => {
+export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
   await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   bed.mark();
   await bed.contenders.gate(FIRST_COPY, 'acquire', 'open');
-  await bed.next('its first copy to get the lock again', isEnter, RELEASE_LIMIT);
+  await bed.next('its first copy to get the lock again', isEnter, limit);
   return bed.servers.keys();
+};
+
+/** Gives the first copy a fresh lease. */
+const holdAnew = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
+  await endHold(bed, name, word);
+  await holdAgain(bed);
 };

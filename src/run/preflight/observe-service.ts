@@ -1,6 +1,8 @@
 /** Finds the traits of a service: one copy works without faults, until its requests or its log have shown its lock a few times. */
+
 import { writeFileSync } from 'node:fs';
 import { Tail } from '../../history/tail.ts';
+import type { Contract } from '../../model/contract.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { processOf } from '../../model/life.ts';
@@ -52,6 +54,8 @@ interface ServiceContext {
   readonly name: string;
   readonly on: TopologyKind;
   readonly options: ServiceOptions;
+  /** What the user says that its lock promises. */
+  readonly contract?: Contract | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -118,7 +122,7 @@ const observeByLog = async (context: ServiceContext, { log, loadedAt, linesBefor
   using _ = await openWitness({ service, options, history: bed.history, copies: [FIRST_COPY], logs: bed.folder, quorum: 1 });
   const enter = await bed.next('its next hold', ({ type, at }) => type === 'enter' && at > since, LIMITS.other);
   if (enter?.type !== 'enter') throw new UsageError(`${name} stopped taking its lock`, { hint: LOAD_HINT });
-  const traits = await observeJob(bed, name, on, enter);
+  const traits = await observeJob(bed, name, on, enter, context.contract);
   say(`${name} logs its holds of ${enter.key}, which take about ${traits.jobDuration} ms. Its log is the witness.`);
   return { ...traits, service };
 };
@@ -131,12 +135,12 @@ export const observeService = async (context: ServiceContext): Promise<LockTrait
   const sighting = await watchService(context);
   if (!sighting) {
     const enter = bed.events.find((event) => event.type === 'enter' && processOf(event.writer) !== event.writer);
-    if (enter?.type === 'enter') return observeJob(bed, name, on, enter);
+    if (enter?.type === 'enter') return observeJob(bed, name, on, enter, context.contract);
     throw new Error('the events file has no `enter`');
   }
   const kind = can(on, 'redis') ? chooseKind(sighting.uses, sighting.log, options) : undefined;
   if (!kind) return observeByLog(context, sighting);
   const traits = serviceOnRedis(name, kind, sighting);
   for (const line of locksInWords(name, kind, traits, sighting)) say(line);
-  return traits;
+  return { ...traits, ...(context.contract && { contract: context.contract }) };
 };

@@ -3,7 +3,7 @@ import { type LockTraits, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import { FOR_EVER } from '../../model/event.ts';
-import type { Millis } from '../../model/time.ts';
+import { type Millis, nanos } from '../../model/time.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import type { LockSession } from '../../servers/server.ts';
@@ -115,4 +115,24 @@ export const leaseOfSession = async (
     renews = (session.renewals ?? 0) > (renewals ?? 0);
   }
   return { ...(ttl !== PREFLIGHT_TTL && { ownTtl: ttl }), ...lockDelay, ...(renews && { renews }) };
+};
+
+/** Some libraries renew only after 80% of the lease. */
+const LATEST_RENEWAL = 0.9;
+
+/** Whether the holder prolongs the key before its lease is nearly over. */
+export const isRenewed = async (
+  bed: PreflightBed,
+  key: string,
+  { ownTtl = PREFLIGHT_TTL }: Pick<LockTraits, 'ownTtl'>,
+): Promise<boolean> => {
+  if (ownTtl === null) return false;
+  const end = bed.now + nanos(Math.min(RENEWAL_LIMIT, LATEST_RENEWAL * ownTtl));
+  for (let before = timeLeft(await bed.servers.keys(), key); bed.now < end; ) {
+    await bed.rest(Math.min(RENEWAL_INTERVAL, ownTtl / 20), 'its holder to renew its lease');
+    const left = timeLeft(await bed.servers.keys(), key);
+    if (left > before) return Number.isFinite(left);
+    before = left;
+  }
+  return false;
 };

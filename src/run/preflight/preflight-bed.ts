@@ -2,6 +2,7 @@
 
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Contract } from '../../model/contract.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError } from '../../model/errors.ts';
@@ -32,6 +33,8 @@ export interface PreflightOptions {
   readonly deployment: Deployment;
   /** Variables that the user passes to the program. */
   readonly environment: Readonly<Record<string, string>>;
+  /** What the user says that the lock promises. */
+  readonly contract?: Contract | undefined;
   readonly say: (line: string) => void;
   /** Shows the current step. */
   readonly doing: (text: string) => void;
@@ -83,7 +86,12 @@ export class PreflightBed implements AsyncDisposable {
     this.#workLog = join(this.#folder, 'work.jsonl');
     const file = join(this.#folder, 'history.jsonl');
     writeFileSync(file, '');
-    this.#history = new LiveHistory({ file, clock: clockFrom(this.#origin), workLog: this.#workLog });
+    this.#history = new LiveHistory({
+      file,
+      clock: clockFrom(this.#origin),
+      workLog: this.#workLog,
+      isReentrant: options.contract?.reentrant,
+    });
     this.#history.watch.onEvent((event) => this.events.push(event));
   }
 
@@ -125,7 +133,7 @@ export class PreflightBed implements AsyncDisposable {
 
   /** Starts the servers and the first copy, which waits for `contenders.go()`. */
   async prepare(source: Source, on: TopologyKind, workload: Workload): Promise<void> {
-    const { compose, deployment, signal, environment, pool, confinedOn, servers: independent = confinedOn } = this.#options;
+    const { compose, deployment, signal, environment, contract, pool, confinedOn, servers: independent = confinedOn } = this.#options;
     const isConfined = confinedOn !== undefined;
     const { lockName } = this;
     const requirements = {
@@ -174,7 +182,8 @@ export class PreflightBed implements AsyncDisposable {
       lockOptions: {},
       resource: RESOURCE,
       key: lockName,
-      workload,
+      // A read-write lock shows itself when its first copy reads.
+      workload: { ...workload, ...(contract && { contract }), roles: { [FIRST_COPY]: { shared: true } } },
       waiting: [SECOND_COPY],
       variables: this.#variables,
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),

@@ -1,4 +1,5 @@
 /** A second copy asks for the lock while the first one holds it, without faults: is it refused, and does it ask for the same lock? */
+import { type Contract, hasOneHolder } from '../../model/contract.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -47,6 +48,8 @@ const release = async (bed: PreflightBed, copy: string): Promise<void> => {
   await bed.next('its holder to release the lock', isReleased, 3 * RELEASE_LIMIT);
 };
 
+export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permits: --permits 2.';
+
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
 /** Both copies hold the lock. @throws UsageError if the servers know of both, as for a semaphore */
@@ -65,7 +68,7 @@ const checkOneHolder = async (bed: PreflightBed, name: string, first: EntriesByN
       `${name} let two copies hold the lock at once, and ${node} ${isCount ? 'counts them' : 'has an entry for each'} ` +
         `(${list(shared.map(shorten))}), as for a semaphore or a read lock`,
       {
-        hint: `Only a lock with one holder can be tested: use a semaphore with one permit, or the write lock.${
+        hint: `${SEMAPHORE_QUESTION}${
           isCount ? '' : " Or do the copies give their lock different names, as Python's hash() does in each process?"
         }`,
       },
@@ -84,6 +87,8 @@ interface Competition {
   readonly handOver: boolean;
   /** How long the second copy may wait before it gives up. */
   readonly patience: Millis;
+  readonly contract: Contract;
+  readonly say: (line: string) => void;
 }
 
 export interface SecondCopyTraits extends Pick<LockTraits, 'givesUp' | 'queues'> {
@@ -105,7 +110,7 @@ const joinsQueue = async (bed: PreflightBed, before: EntriesByNode, signal: Abor
 export const competeForLock = async (
   bed: PreflightBed,
   name: string,
-  { acquireTime, key, handOver, patience }: Competition,
+  { acquireTime, key, handOver, patience, contract, say }: Competition,
 ): Promise<SecondCopyTraits> => {
   const { contenders } = bed;
   const first = await bed.servers.entries();
@@ -123,7 +128,9 @@ export const competeForLock = async (
     .finally(() => answered.abort());
   const queues = await queued;
   if (answer?.type === 'enter') {
+    if (!hasOneHolder(contract)) return {};
     await checkOneHolder(bed, name, first);
+    say(`${name} let two copies in at once without a fault. ${SEMAPHORE_QUESTION}`);
     return {};
   }
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };

@@ -11,6 +11,7 @@ export interface LiveHistoryOptions {
   readonly clock: Clock;
   /** The work log of custom programs that do their own work. */
   readonly workLog?: string;
+  readonly isReentrant?: boolean | undefined;
 }
 
 export class LiveHistory implements Disposable {
@@ -22,14 +23,14 @@ export class LiveHistory implements Disposable {
   readonly #tail: Tail;
   readonly #work: WorkLog | undefined;
 
-  constructor({ file, clock, workLog }: LiveHistoryOptions) {
+  constructor({ file, clock, workLog, isReentrant }: LiveHistoryOptions) {
     this.file = file;
     this.clock = clock;
     this.writer = this.writerOf('conductor');
     this.#tail = new Tail(file);
     this.watch = new Watch(() => this.#tail.read());
     if (workLog === undefined) return;
-    const work = new WorkLog({ file: workLog, history: file, clock, onLines: () => this.watch.look() });
+    const work = new WorkLog({ file: workLog, history: file, clock, isReentrant, onLines: () => this.watch.look() });
     this.#work = work;
     this.watch.onEvent((event) => {
       if (event.type === 'death') for (const death of work.died(event)) this.writer.append(death, clock.now());

@@ -1,4 +1,5 @@
 /** Liveness: the lock recovers from the faults, has no standstill, and answers every attempt. */
+
 import { type MissedRecovery, missedRecovery } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -11,6 +12,7 @@ import { BlockingKeys } from './blocking-keys.ts';
 import { GrantTimes } from './grant-times.ts';
 import { HangingAttempts, PENDING_TTLS } from './hanging-attempts.ts';
 import { LeasedTime } from './leased-time.ts';
+import { LostPermits } from './lost-permits.ts';
 import { SILENCE, SilentServers } from './silent-servers.ts';
 import { type StandstillSummary, Standstills } from './standstills.ts';
 
@@ -29,6 +31,7 @@ export class Liveness implements Checker {
   readonly #standstills: Standstills;
   readonly #hanging: HangingAttempts;
   readonly #times: GrantTimes;
+  readonly #lostPermits: LostPermits;
   readonly #inUse = new LeasedTime();
   readonly #findings = new FirstFindings();
   /** Lines of the steps that were missed since the last grant. A failed recovery explains them. */
@@ -45,25 +48,34 @@ export class Liveness implements Checker {
     this.#standstills = new Standstills(run, this.#silent, this.#blockingKeys);
     this.#hanging = new HangingAttempts(run, this.#findings);
     this.#times = new GrantTimes(run);
-    this.on = inOrder(this.#blockingKeys.on, this.#silent.on, this.#standstills.on, this.#hanging.on, this.#times.on, {
-      closed: (hold) => this.#inUse.closed(hold),
-      granted: ({ okAt }) => {
-        this.#workedAt = okAt;
-        this.#missedSteps = [];
+    this.#lostPermits = new LostPermits(run, this.#blockingKeys);
+    this.on = inOrder(
+      this.#blockingKeys.on,
+      this.#silent.on,
+      this.#standstills.on,
+      this.#hanging.on,
+      this.#times.on,
+      this.#lostPermits.on,
+      {
+        closed: (hold) => this.#inUse.closed(hold),
+        granted: ({ okAt }) => {
+          this.#workedAt = okAt;
+          this.#missedSteps = [];
+        },
+        'ok extend': ({ at }) => {
+          this.#workedAt = at;
+        },
+        death: (event) => {
+          this.#deaths.push(event);
+          if (this.#deaths.length > DEATHS_REMEMBERED) this.#deaths.shift();
+        },
+        milestone: (event, line) => {
+          const missed = missedRecovery(event);
+          if (missed) this.#judgeRecovery(missed, event, line);
+          else if (event.what === 'missed') this.#missedSteps.push(line);
+        },
       },
-      'ok extend': ({ at }) => {
-        this.#workedAt = at;
-      },
-      death: (event) => {
-        this.#deaths.push(event);
-        if (this.#deaths.length > DEATHS_REMEMBERED) this.#deaths.shift();
-      },
-      milestone: (event, line) => {
-        const missed = missedRecovery(event);
-        if (missed) this.#judgeRecovery(missed, event, line);
-        else if (event.what === 'missed') this.#missedSteps.push(line);
-      },
-    });
+    );
   }
 
   get #hadFaults(): boolean {
@@ -111,7 +123,7 @@ export class Liveness implements Checker {
     const { measured, values, by } = this.#times.conclude(lastAt);
     const left = before.flatMap(({ name, findings }) => (name === 'residue' ? findings.filter(({ counts }) => counts) : []));
     const standstills = this.#standstills.conclude(new Set(left.flatMap(({ key = [] }) => key)));
-    const findings = [...this.#findings.all, ...standstills.findings];
+    const findings = [...this.#findings.all, ...standstills.findings, ...[this.#lostPermits.finding ?? []].flat()];
     const isUncertain = this.#recovery === 'not seen' || standstills.isUncertain;
     const unlessFailed: CheckVerdict = isUncertain ? 'inconclusive' : this.#times.hasGrants ? 'pass' : 'info';
     return {
@@ -130,6 +142,7 @@ export class Liveness implements Checker {
         what: this.#hadFaults ? 'working again after the faults' : 'working to the end',
         value: this.#recovery === 'failed' ? 'no' : 'not seen',
       };
+    if (this.#lostPermits.finding) return { what: 'permits at the end', value: 'some are lost' };
     if (count > 0) return { what: plural(count, 'standstill'), value: `${duration(millis(longest))} at most` };
     return hanging > 0 ? { what: plural(hanging, 'attempt hung', 'attempts hung'), value: `over ${PENDING_TTLS} ttl` } : undefined;
   }

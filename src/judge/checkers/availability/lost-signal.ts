@@ -2,6 +2,7 @@
 
 import { type Hold, type Holds, possibleLeaseEnd } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { duration, plural } from '../../../model/phrases.ts';
@@ -28,13 +29,18 @@ export class LostSignal implements Checker {
   #early = 0;
   #longest: Millis | undefined;
 
-  constructor({ holds }: RunState) {
+  /** Otherwise a second grant takes nothing from the first. */
+  readonly #hasOneHolder: boolean;
+
+  constructor({ holds, contract }: RunState) {
+    this.#hasOneHolder = hasOneHolder(contract);
     this.#holds = holds;
   }
 
   readonly on: Handlers = {
     closed: (hold) => this.#closed(hold),
     granted: (grant) => {
+      if (!this.#hasOneHolder) return;
       for (const hold of this.#holds.open(grant.key)) {
         const takenAfter = hold.grant !== undefined && grant.invokeLine > hold.grant.okLine;
         if (takenAfter && !this.#takenAt.has(hold)) this.#takenAt.set(hold, grant.okAt);

@@ -120,7 +120,7 @@ export class Standstills {
     if (enoughSince === undefined) return;
     // A holder keeps others out, unless its lease has ended and no server has its key.
     const unheldSince = this.#run.holds.open(key).length > 0 ? (this.#unheldSince.get(key) ?? Number.POSITIVE_INFINITY) : 0;
-    const leaseEnd = this.#blockingKeys.endAfter(this.#leasedAt.get(key) ?? Number.NEGATIVE_INFINITY);
+    const leaseEnd = this.#blockedAfter(this.#leasedAt.get(key) ?? Number.NEGATIVE_INFINITY);
     const from = Math.max(since, enoughSince, unheldSince, this.#blockingKeys.until, leaseEnd);
     if (at - from <= this.#limit) return;
     const earlier = this.#current.get(key);
@@ -130,6 +130,13 @@ export class Standstills {
     standstill.to = at;
     standstill.lastLine = line;
     this.#current.set(key, standstill);
+  }
+
+  /** Work that is due once in each period keeps the lock for the rest of that period, and timers fire only in the course of the next. */
+  #blockedAfter(leasedAt: Nanos): Nanos {
+    const { periods } = this.#run.holds;
+    const leaseEnd = this.#blockingKeys.endAfter(leasedAt);
+    return periods ? periods.startOf(periods.numberAt(leaseEnd) + 2) : leaseEnd;
   }
 
   #end(key: string): void {

@@ -1,6 +1,9 @@
-/** Whether another contender held the key during an attempt to acquire it. */
+/** Whether other contenders held the key during an attempt to acquire it, and left no room for it. */
+
 import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
 import { RecentMap } from '../../../history/recent-map.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
 
@@ -15,11 +18,17 @@ interface LastHolds {
 
 export class Contention {
   readonly #holds: Holds;
-  readonly #lastHolds = new RecentMap<string, LastHolds>(KEYS_REMEMBERED);
+  readonly #contract: Contract;
+  /** The holds that kept an exclusive attempt out, and those that kept a reader out. */
+  readonly #lastHolds = {
+    exclusive: new RecentMap<string, LastHolds>(KEYS_REMEMBERED),
+    shared: new RecentMap<string, LastHolds>(KEYS_REMEMBERED),
+  };
   /** Killed contenders whose death is not recorded yet. They may be dead from the `kill` line on. */
   readonly #killed = new Set<string>();
 
-  constructor(holds: Holds) {
+  constructor({ holds, contract }: RunState) {
+    this.#contract = contract;
     this.#holds = holds;
   }
 
@@ -36,10 +45,16 @@ export class Contention {
   }
 
   closed(hold: Hold): void {
+    if (blockersOf(this.#contract, {}, [hold, ...this.#holds.open(hold.key).filter((open) => open !== hold)]).length === 0) return;
+    this.#remember(hold, this.#lastHolds.exclusive);
+    if (this.#contract.readWrite && !hold.shared) this.#remember(hold, this.#lastHolds.shared);
+  }
+
+  #remember(hold: Hold, lastHolds: RecentMap<string, LastHolds>): void {
     const { key, contender } = hold;
     const line = this.#isKilled(hold) ? hold.certainLine : hold.endLine;
-    const last = this.#lastHolds.get(key);
-    if (!last) this.#lastHolds.set(key, { contender, line, othersLine: 0 });
+    const last = lastHolds.get(key);
+    if (!last) lastHolds.set(key, { contender, line, othersLine: 0 });
     else if (last.contender === contender) last.line = Math.max(last.line, line);
     else if (line < last.line) last.othersLine = Math.max(last.othersLine, line);
     else {
@@ -50,10 +65,10 @@ export class Contention {
   }
 
   /** Call it at the attempt's outcome, or after the last line. */
-  during({ event: { writer, key }, line }: InvokedOperation): boolean {
-    const last = this.#lastHolds.get(key);
+  during({ event: { writer, key, shared }, line }: InvokedOperation): boolean {
+    const last = this.#lastHolds[shared ? 'shared' : 'exclusive'].get(key);
     const othersLine = last?.contender === writer ? last.othersLine : last?.line;
     const isRival = (hold: Hold): boolean => hold.contender !== writer && (hold.certainLine > line || !this.#isKilled(hold));
-    return (othersLine ?? 0) > line || this.#holds.open(key).some(isRival);
+    return (othersLine ?? 0) > line || blockersOf(this.#contract, { shared }, this.#holds.open(key).filter(isRival)).length > 0;
   }
 }

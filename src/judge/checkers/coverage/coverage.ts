@@ -7,6 +7,7 @@ import type { Grant, Hold, InvokedOperation } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { SharedKeys } from '../../../history/shared-keys.ts';
 import { TidyMap } from '../../../history/tidy-map.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
 import { list, plural } from '../../../model/phrases.ts';
@@ -14,6 +15,7 @@ import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { Contention } from './contention.ts';
+import { ContractUse } from './contract-use.ts';
 import { FaultOnLock } from './fault-on-lock.ts';
 import { OutlivedLeases } from './outlived-leases.ts';
 import { mustMeet, neverInjected } from './required-faults.ts';
@@ -33,6 +35,7 @@ export class Coverage implements Checker {
   /** The faults that are not settled yet. */
   #open: readonly FaultOnLock[] = [];
   readonly #contention: Contention;
+  readonly #contractUse: ContractUse;
   readonly #sharedKeys = new SharedKeys();
   readonly #sharedReads = new SharedReads();
   readonly #unmetLosses: UnmetLosses;
@@ -47,7 +50,8 @@ export class Coverage implements Checker {
 
   constructor(run: RunState) {
     this.#run = run;
-    this.#contention = new Contention(run.holds);
+    this.#contention = new Contention(run);
+    this.#contractUse = new ContractUse(run);
     this.#unmetLosses = new UnmetLosses(run);
     this.#outlivedLeases = new OutlivedLeases(run);
   }
@@ -110,6 +114,7 @@ export class Coverage implements Checker {
 
   #opened(hold: Hold): void {
     this.#entered += 1;
+    this.#contractUse.opened(hold);
     this.#unreadyServers.opened(hold);
     for (const fault of this.#open) fault.checkHold(hold);
     if (!hold.grant) this.#sharedKeys.opened(hold);
@@ -117,16 +122,20 @@ export class Coverage implements Checker {
 
   #answered(event: Outcome): void {
     const { endedOperation } = this.#run.holds;
-    this.#attempted(endedOperation);
-    if (this.#open.length === 0) return;
+    const isContended = this.#attempted(endedOperation);
+    // A grant beside other holders tests nothing while the contract has room for it.
+    if (this.#open.length === 0 || (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))) return;
     for (const fault of this.#open) fault.attempted(event, endedOperation?.event.at ?? event.at);
     this.#open = this.#open.filter(({ settled }) => !settled);
   }
 
-  #attempted(invoked: InvokedOperation | undefined): void {
-    if (invoked?.event.f !== 'acquire') return;
+  /** @returns whether holders left no room for the attempt */
+  #attempted(invoked: InvokedOperation | undefined): boolean {
+    if (invoked?.event.f !== 'acquire') return false;
+    const isContended = this.#contention.during(invoked);
     this.#attempts += 1;
-    if (this.#contention.during(invoked)) this.#contended += 1;
+    if (isContended) this.#contended += 1;
+    return isContended;
   }
 
   #fault(event: EventOf<'fault'>): void {
@@ -140,7 +149,7 @@ export class Coverage implements Checker {
     for (const hold of unfinished.holds) fault.checkHold(hold);
     for (const { event: request } of unfinished.operations) fault.checkUse(request.writer, request.at);
     this.#faults.push(fault);
-    if (begin.unseen) {
+    if (begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other')) {
       // Nothing shows which server granted a later lock, so later holds say nothing about this fault.
       if (this.#refusedSteps.has(event.step)) return;
       this.#unreadyServers.injected(span, unfinished.holds);
@@ -157,7 +166,7 @@ export class Coverage implements Checker {
       lines,
       counts: true,
     });
-    const missing: Finding[] = [];
+    const missing = available ? this.#contractUse.missing.map((text) => finding(text)) : [];
     // Without recorded attempts, a key that two contenders held is the only sign of contention.
     if (this.#attempts === 0 && this.#entered > 0) {
       const shared = this.#sharedKeys.any;

@@ -10,6 +10,7 @@ import { span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { FirstFindings } from '../first-findings.ts';
+import { hasCountingOverlap } from '../hold-findings.ts';
 
 /** The lock's own renewals are observed on the servers, four times in each lease. Only a look at the end of the hold is exact (`leaseEnd`). */
 const OBSERVATION_INTERVAL = 1 / 4;
@@ -75,8 +76,7 @@ export class OutlivedLeases {
 
   /** `before`: earlier results. An overlap that counts makes these findings superfluous. */
   findings(before: readonly CheckResult[]): readonly Finding[] {
-    const hasOverlap = before.some(({ name, findings }) => name === 'mutual-exclusion' && findings.some(({ counts }) => counts));
-    return hasOverlap ? [] : this.#findings.all;
+    return hasCountingOverlap(before) ? [] : this.#findings.all;
   }
 }
 

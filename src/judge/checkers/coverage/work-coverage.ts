@@ -10,6 +10,7 @@ import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CompleteCheckResult, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
+import { ContractUse } from './contract-use.ts';
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
 import { LostJobLocks } from './lost-job-locks.ts';
@@ -35,12 +36,14 @@ export class WorkCoverage implements Checker {
   readonly #lostLocks: LostJobLocks;
   readonly #serviceKeys: ServiceKeys | undefined;
   #isTapFull = false;
+  readonly #contractUse: ContractUse;
   #holds = 0;
   #contended = 0;
 
   constructor(run: RunState) {
     this.#run = run;
     this.#serviceKeys = run.begin.witness && new ServiceKeys(run);
+    this.#contractUse = new ContractUse(run);
     this.#lostLocks = new LostJobLocks(run);
   }
 
@@ -74,6 +77,7 @@ export class WorkCoverage implements Checker {
 
   #opened(hold: Hold): void {
     this.#serviceKeys?.opened(hold);
+    this.#contractUse.opened(hold);
     const isNew = !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
     if (isNew) {
       this.#keys.add(hold.key);
@@ -115,6 +119,7 @@ export class WorkCoverage implements Checker {
     if (this.#contention === 0) return [this.#uncontendedInWords()];
     const injected = this.#faults.map(({ fault }) => fault.step);
     return [
+      ...this.#contractUse.missing,
       ...this.#faults.flatMap(({ whyUntested }) => whyUntested ?? []),
       ...neverInjected(this.#run.begin.coverage, injected).map(
         (step) => `The fault of step "${step}" never came, and it was to meet somebody at work.`,
@@ -130,7 +135,7 @@ export class WorkCoverage implements Checker {
   #uncontendedInWords(): string {
     const shared = this.#handovers.mostShared;
     if (shared)
-      return `${shared.key} was done ${shared.holds} times, by ${list([...shared.copies].toSorted())} in turn. No copy was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, judge the program's log with \`check --once-per\`.`;
+      return `${shared.key} was done ${shared.holds} times, by ${list([...shared.copies].toSorted())} in turn. No copy was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, give that period, such as --once-per 2s.`;
     return this.#run.begin.lockPer === 'key'
       ? 'No two copies ever wanted the same key, so nothing was tested. Let them work on fewer keys.'
       : 'Only one copy was at work at a time, and no two had the same lock, so nothing was tested.';

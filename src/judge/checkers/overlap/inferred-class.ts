@@ -38,7 +38,7 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > tim
 
 /** On unknown servers, the lock may have ended if its holder was held up, or worked for long without renewing it. */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
-  const { session: timeout = Number.POSITIVE_INFINITY, renews } = run.lock;
+  const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
   const [earlierCopy, laterCopy] = [processOf(earlier.contender), processOf(later.contender)];
   const inside = [earlier.enterAt, later.enterAt] as const;
   const faults = faultsHoldingUp(earlierCopy, run);
@@ -54,5 +54,5 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     run.pauses.longest(laterCopy, later.enterAt - timeout, later.enterAt),
   );
   if (paused > timeout / 3) return 'undetermined';
-  return !renews && mayHaveExpired(later.enterAt - earlier.enterAt, timeout) ? 'overrun' : 'split-brain';
+  return !renews && later.enterAt - earlier.enterAt > earliestExpiry ? 'overrun' : 'split-brain';
 };

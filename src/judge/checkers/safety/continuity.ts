@@ -3,6 +3,7 @@
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Grant, Holds } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { plural } from '../../../model/phrases.ts';
@@ -43,6 +44,8 @@ export class ContinuityCheck implements Checker {
   readonly decides = 'safety';
   readonly #holds: Holds;
   readonly #hasTtl: boolean;
+  /** Otherwise another holder does not show whose lease had ended. */
+  readonly #hasOneHolder: boolean;
   readonly #isReplicatedQuorum: boolean;
   readonly #leases: HeldLease[] = [];
   readonly #findings = new FirstFindings();
@@ -51,6 +54,7 @@ export class ContinuityCheck implements Checker {
 
   constructor({ begin, servers, holds }: RunState) {
     this.#holds = holds;
+    this.#hasOneHolder = hasOneHolder(begin.contract);
     this.#hasTtl = begin.ttl !== undefined;
     this.#isReplicatedQuorum = servers.isReplicatedQuorum;
   }
@@ -58,7 +62,7 @@ export class ContinuityCheck implements Checker {
   readonly on: Handlers = {
     closed: (hold) => this.#end(holderIncarnation(hold), hold.key),
     opened: ({ grant }, line) => {
-      if (grant) this.#heldByAnother(grant, line);
+      if (grant && this.#hasOneHolder) this.#heldByAnother(grant, line);
     },
     granted: (grant) => {
       this.#end(holderIncarnation(grant), grant.key);

@@ -6,9 +6,12 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { Begin, EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { plural } from '../../../model/phrases.ts';
-import type { CheckVerdict } from '../../../model/verdict.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
+import { hasCountingOverlap } from '../hold-findings.ts';
+import { TornReads } from './torn-reads.ts';
 
 const NEVER: readonly [number, number] = [0, 0];
 
@@ -61,11 +64,13 @@ export class LedgerCheck implements Checker {
   #unsettled: Write[] = [];
   /** Stale writes that wait until the write they replaced is settled, by its value. */
   readonly #waiting = new Map<string, Write[]>();
+  readonly #tornReads: TornReads;
   readonly #findings = new FirstFindings();
   readonly #counts = { acknowledged: 0, lost: 0, forgotten: 0, fencedOff: 0, rolledBack: 0, indeterminate: 0 };
 
   constructor({ begin, holds }: RunState) {
     this.#holds = holds;
+    this.#tornReads = new TornReads(holds);
     this.#fenced = begin.fenced ?? false;
     this.#stores = begin.stores;
   }
@@ -76,10 +81,14 @@ export class LedgerCheck implements Checker {
   }
 
   readonly on: Handlers = {
-    closed: (hold) => this.#closed(hold),
+    closed: (hold) => {
+      this.#closed(hold);
+      this.#tornReads.closed(hold);
+    },
     'invoke write': (event, line) => this.#invoked(event, line),
     'ok read': (event, line) => {
       this.#reads.set(incarnationOf(event), { value: event.value, line });
+      this.#tornReads.read(event, line);
     },
     'ok write': (event, line) => this.#answered(event, line, this.#written()),
     'fail write': () => this.#refused(this.#written()),
@@ -251,15 +260,18 @@ export class LedgerCheck implements Checker {
     });
   }
 
-  conclude() {
+  conclude(_: Nanos, before: readonly CheckResult[]) {
     // Writes that are still open are indeterminate.
     this.#settle(() => true);
     const { acknowledged, lost, forgotten, fencedOff, rolledBack } = this.#counts;
+    // Without an overlap, the writer had left or died before its write arrived.
+    const torn = hasCountingOverlap(before) ? this.#tornReads.findings : [];
     const nothing = acknowledged + fencedOff + rolledBack === 0;
-    const verdict: CheckVerdict = lost > 0 ? 'fail' : forgotten > 0 ? 'inconclusive' : nothing ? 'info' : 'pass';
+    const verdict: CheckVerdict = lost + torn.length > 0 ? 'fail' : forgotten > 0 ? 'inconclusive' : nothing ? 'info' : 'pass';
     const parts = [
       `${acknowledged - lost - forgotten} stored`,
       ...(lost > 0 ? [`${lost} lost`] : []),
+      ...(torn.length > 0 ? [`${torn.length} during a read`] : []),
       ...(forgotten > 0 ? [`${forgotten} forgotten by the ledger`] : []),
       ...(fencedOff > 0 ? [`${fencedOff} fenced off`] : []),
       ...(rolledBack > 0 ? [`${rolledBack} rolled back`] : []),
@@ -269,10 +281,10 @@ export class LedgerCheck implements Checker {
       verdict,
       measured: {
         what: `${plural(acknowledged, 'write')} acknowledged`,
-        value: nothing ? 'nothing to judge' : lost + forgotten + fencedOff + rolledBack === 0 ? 'all stored' : parts.join(', '),
+        value: nothing ? 'nothing to judge' : parts.length === 1 ? 'all stored' : parts.join(', '),
       },
-      values: { ...this.#counts },
-      findings: this.#findings.all,
+      values: { ...this.#counts, ...(torn.length > 0 && { tornReads: torn.length }) },
+      findings: [...this.#findings.all, ...torn],
     } as const;
   }
 }

@@ -114,6 +114,11 @@ export class RedisNode {
     return this.#ask(async () => ((await this.#redis.evalsha(script, 1, key, token, ttl)) === 1 ? 'granted' : 'refused'));
   }
 
+  /** Runs a script that returns 1 or 0. */
+  async run(script: string, key: string, values: readonly (string | number)[]): Promise<NodeAnswer> {
+    return this.#ask(async () => booleanAnswer(await this.#redis.eval(script, 1, key, ...values)));
+  }
+
   async compareAndDelete(key: string, token: string): Promise<NodeAnswer> {
     return this.#ask(async () => booleanAnswer(await this.#redis.eval(RELEASE, 1, key, token)));
   }

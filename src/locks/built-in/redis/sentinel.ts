@@ -29,6 +29,27 @@ const replicationCheck = (node: RedisNode, { options }: LockContext): GrantCheck
   };
 };
 
+export const connectSentinel = (context: LockContext): RedisNode => {
+  const { nodes, sentinels, group, natMap } = context.servers;
+  if (group === undefined || sentinels.length === 0) throw new UsageError('the lock sentinel needs a primary under Sentinel');
+  const redis = new Redis({
+    ...LOCK_CONNECTION,
+    sentinels: [...sentinels],
+    name: group,
+    natMap: { ...natMap },
+    // Sentinels announce each other's direct addresses, which would bypass the links.
+    updateSentinels: false,
+    sentinelRetryStrategy: () => 50,
+    sentinelCommandTimeout: SENTINEL_LIMIT,
+    failoverDetector: OPTIONS.failoverDetector.read(context.options) === 'yes',
+    // A demoted primary answers READONLY to clients that stay connected (redis/ioredis #305).
+    reconnectOnError: (error) => OPTIONS.onReadonly.read(context.options) === 'reconnect' && error.message.startsWith('READONLY'),
+  });
+  const currentServerName = (): string => nodes.find(({ address }) => address.port === redis.stream?.remotePort)?.name ?? 'primary';
+  const timeout = OPTIONS.timeout.read(context.options);
+  return new RedisNode(redis, { clock: context.clock, timeout, currentServerName });
+};
+
 export const sentinel: LockDefinition = {
   name: 'sentinel',
   sentence: 'SET NX PX on a primary that Sentinel watches over, released by compare-and-delete.',
@@ -37,24 +58,7 @@ export const sentinel: LockDefinition = {
   options: OPTIONS,
   keys: (resource) => [`lock:${resource}`],
   async connect(context) {
-    const { nodes, sentinels, group, natMap } = context.servers;
-    if (group === undefined || sentinels.length === 0) throw new UsageError('the lock sentinel needs a primary under Sentinel');
-    const redis = new Redis({
-      ...LOCK_CONNECTION,
-      sentinels: [...sentinels],
-      name: group,
-      natMap: { ...natMap },
-      // Sentinels announce each other's direct addresses, which would bypass the links.
-      updateSentinels: false,
-      sentinelRetryStrategy: () => 50,
-      sentinelCommandTimeout: SENTINEL_LIMIT,
-      failoverDetector: OPTIONS.failoverDetector.read(context.options) === 'yes',
-      // A demoted primary answers READONLY to clients that stay connected (redis/ioredis #305).
-      reconnectOnError: (error) => OPTIONS.onReadonly.read(context.options) === 'reconnect' && error.message.startsWith('READONLY'),
-    });
-    const currentServerName = (): string => nodes.find(({ address }) => address.port === redis.stream?.remotePort)?.name ?? 'primary';
-    const timeout = OPTIONS.timeout.read(context.options);
-    const node = new RedisNode(redis, { clock: context.clock, timeout, currentServerName });
+    const node = connectSentinel(context);
     return onePrimaryLock(node, context, { checkGrant: replicationCheck(node, context) });
   },
 };

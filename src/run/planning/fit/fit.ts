@@ -2,8 +2,10 @@
  * Decides whether a story can run with a lock, before it is adapted to that lock. Whether this machine has what the run needs is another
  * question, which `prepareRuns` asks.
  */
+
 import { UsageError } from '../../../model/errors.ts';
 import { hasUnsupportedFault, supportedByServers } from './abilities.ts';
+import { suitableForContract } from './contract.ts';
 import { suitableForCustomLock, suitableForLock, supportedByAskers } from './lock.ts';
 import type { Candidate } from './rule.ts';
 import { possibleOnUsersServers, possibleWithServerCount, safeOnExternalServers } from './servers.ts';
@@ -12,6 +14,7 @@ const RULES = [
   safeOnExternalServers,
   possibleWithServerCount,
   possibleOnUsersServers,
+  suitableForContract,
   suitableForCustomLock,
   suitableForLock,
   supportedByAskers,

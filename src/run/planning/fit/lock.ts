@@ -76,7 +76,8 @@ const targetsVotes = (fault: FaultSpec): boolean => [fault['nodes'], fault['from
 const missingFeature: Check = ({ needs = [] }, { traits }) => {
   const objections: Readonly<Record<LockFeature, string | undefined>> = {
     'gives-up': traits.givesUp ? undefined : 'needs a lock that gives up waiting, and yours goes on waiting',
-    queue: traits.queues ? undefined : 'needs a queue, and your lock has none',
+    // The preflight does not fill a semaphore, so it sees none of its waiters.
+    queue: traits.queues || traits.contract?.permits ? undefined : 'needs a queue, and your lock has none',
     WAIT: traits.waitsForReplicas ? undefined : 'needs a lock that waits for replicas, and yours sends no WAIT',
     renewal: undefined,
   };

@@ -1,4 +1,5 @@
 /** A rule looks at a story and a lock, and may object to running them together. */
+import type { Contract } from '../../../model/contract.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import type { Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -9,6 +10,7 @@ export interface Candidate {
   readonly story: Story;
   readonly topology: TopologyKind;
   readonly lock: LockDefinition;
+  readonly contract?: Contract;
   /** How many servers the user named with `--own-redis`. */
   readonly externalServers?: number | undefined;
   /** How long `--work` has each holder work. */

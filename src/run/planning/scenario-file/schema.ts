@@ -1,5 +1,7 @@
 /** The form of a scenario file. Editors show its descriptions: docs/scenario.schema.json is generated from it. */
+
 import { z } from 'zod';
+import { contractSchema } from '../../../model/contract.ts';
 import { BREACH_NAMES } from '../../../model/duty.ts';
 import { CHECK_NAMES, OVERLAP_CLASSES } from '../../../model/expectation.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
@@ -47,6 +49,8 @@ const role = z.strictObject({
   retry: range.optional(),
   attempts: z.number().int().positive().optional().describe('The number of attempts that it makes before the recovery.'),
   extend: extend.optional(),
+  shared: z.literal(true).optional().describe('It is a reader of a read-write lock.'),
+  timer: millis.optional().describe('With a period: it attempts once in each, so many milliseconds after its start.'),
   connects: z.literal('late').optional().describe('Its lock connects only when a step lets it in.'),
   askers: z
     .number()
@@ -71,6 +75,8 @@ const workload = z.strictObject({
   retry: range.default([10, 30]).describe('Milliseconds from a refusal to the next attempt: minimum and maximum.'),
   extend: extend.optional().describe('Holders extend their lease.'),
   roles: z.record(contender, role).optional().describe('Settings of individual contenders.'),
+  contract: contractSchema.strict().optional().describe('What the lock promises. With it, the story is not adapted to that promise.'),
+  companions: contenders.optional().describe('Waiting contenders that take the other permits while the holder of a step is inside.'),
   waiting: contenders.optional().describe('Contenders that make no attempt until a step lets them.'),
 });
 

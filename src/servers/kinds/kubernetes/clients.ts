@@ -23,8 +23,7 @@ export const kubernetesClients: ClientSupport = {
   leaseStep: SECOND,
   answerLimit: 1_000,
   unseenHint: 'Only a Lease with a holderIdentity counts as a lock: for any other object, use --server.',
-  releaseHint:
-    'Most libraries never release a Lease. After the work, clear its holderIdentity or delete it, as `init leader-election` does.',
+  hasElections: true,
   async addresses({ nodes: [node] }) {
     if (!node) throw new UsageError('there is no API server for this lock');
     const url = `https://${node.address.host}:${node.address.port}`;

@@ -1,0 +1,61 @@
+/** Finds permits that are lost for good: at the end of the run the semaphore kept refusing contenders, and never became full. */
+import { ALL_PERMITS } from '../../../history/recovery.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { EventOf } from '../../../model/event.ts';
+import { plural, span } from '../../../model/phrases.ts';
+import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Finding } from '../../../model/verdict.ts';
+import type { Handlers } from '../checker.ts';
+import type { BlockingKeys } from './blocking-keys.ts';
+
+/** Contenders must have been refused for this long after every lease of the dead had ended. */
+const PATIENCE: Nanos = nanos(5_000);
+
+export class LostPermits {
+  readonly #run: RunState;
+  readonly #blockingKeys: BlockingKeys;
+  #start: { readonly at: Nanos; readonly line: number } | undefined;
+  #mostInside = 0;
+  /** The latest attempt that failed although a permit was free. */
+  #refusal: { readonly key: string; readonly at: Nanos; readonly line: number } | undefined;
+  /** Undefined if no permit was lost, or the run does not show it. Then the missed step leaves it inconclusive. */
+  finding: Finding | undefined;
+
+  constructor(run: RunState, blockingKeys: BlockingKeys) {
+    this.#run = run;
+    this.#blockingKeys = blockingKeys;
+  }
+
+  readonly on: Handlers = {
+    opened: ({ key }) => {
+      if (this.#start) this.#mostInside = Math.max(this.#mostInside, this.#run.holds.open(key).length);
+    },
+    'fail acquire': ({ key, at }, line) => {
+      if (this.#start && this.#run.holds.isFree(key)) this.#refusal = { key, at, line };
+    },
+    milestone: (event, line) => {
+      if (event.step !== ALL_PERMITS) return;
+      if (event.what === 'triggered') this.#start = { at: event.at, line };
+      if (event.what === 'missed') this.#neverFull(event, line);
+    },
+  };
+
+  #neverFull({ at }: EventOf<'milestone'>, line: number): void {
+    const [start, refusal] = [this.#start, this.#refusal];
+    const { permits = 1 } = this.#run.contract;
+    if (!start || !refusal || this.#mostInside >= permits) return;
+    const blockedUntil = Math.max(this.#blockingKeys.until, this.#blockingKeys.endAfter(this.#blockingKeys.faultAt));
+    if (refusal.at - Math.max(start.at, blockedUntil) < PATIENCE) return;
+    const lost = plural(permits - this.#mostInside, 'permit', 'permits');
+    this.finding = {
+      check: 'liveness',
+      text: `${refusal.key} is short of ${lost}: for ${span(start.at, at)} it let at most ${this.#mostInside} of ${permits} holders in, and refused the others.`,
+      key: refusal.key,
+      contenders: [],
+      from: start.at,
+      to: at,
+      lines: [start.line, refusal.line, line],
+      counts: true,
+    };
+  }
+}

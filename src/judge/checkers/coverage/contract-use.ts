@@ -1,0 +1,31 @@
+/** Whether a run used its lock as the contract describes: a semaphore was full, and a read-write lock had both readers and writers. */
+import type { Hold } from '../../../history/holds.ts';
+import type { RunState } from '../../../history/run-state.ts';
+
+export class ContractUse {
+  readonly #run: RunState;
+  #wasFull = false;
+  #hadReader = false;
+  #hadWriter = false;
+
+  constructor(run: RunState) {
+    this.#run = run;
+  }
+
+  opened({ key, shared }: Hold): void {
+    this.#wasFull ||= !this.#run.holds.isFree(key);
+    if (shared) this.#hadReader = true;
+    else this.#hadWriter = true;
+  }
+
+  /** What the run has not tested, in words. */
+  get missing(): string[] {
+    const { permits, readWrite } = this.#run.contract;
+    if (!this.#hadReader && !this.#hadWriter) return [];
+    if (permits && !this.#wasFull) return [`The ${permits} permits were never all taken, so their limit was not tested.`];
+    if (!readWrite || (this.#hadReader && this.#hadWriter)) return [];
+    return this.#hadReader
+      ? ['Only readers entered, so nothing was tested. A program writes unless LOCK_SHARED is set.']
+      : ['No reader entered, so only the write lock was tested. A program reads if LOCK_SHARED is set, and reports `shared`.'];
+  }
+}

@@ -1,0 +1,80 @@
+/** Validity of a run whose work is due once in each period: a second copy asked for work that had begun, and every fault met such work. */
+import type { FaultSpan } from '../../../history/fault-spans.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { plural } from '../../../model/phrases.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { CompleteCheckResult, Finding } from '../../../model/verdict.ts';
+import type { Checker, Handlers } from '../checker.ts';
+import type { LateCopies } from './late-copies.ts';
+import { mustMeet, neverInjected } from './required-faults.ts';
+
+export class PeriodCoverage implements Checker {
+  readonly name = 'coverage' as const;
+  readonly decides = 'validity';
+  readonly on: Handlers;
+  readonly #run: RunState;
+  readonly #lateCopies: LateCopies;
+  /** When each job began. */
+  readonly #starts: Nanos[] = [];
+  #finished = 0;
+  #attempts = 0;
+
+  constructor(run: RunState, lateCopies: LateCopies) {
+    this.#run = run;
+    this.#lateCopies = lateCopies;
+    this.on = {
+      enter: (event) => {
+        this.#starts.push(event.at);
+        lateCopies.see(event);
+      },
+      closed: ({ end }) => {
+        if (end === 'exit') this.#finished += 1;
+      },
+      'invoke acquire': () => {
+        this.#attempts += 1;
+      },
+      'fail acquire': (event) => lateCopies.see(event),
+      request: (event) => lateCopies.see(event),
+    };
+  }
+
+  /** A job began while the fault acted, or earlier in the period in which it came. */
+  #hasMetWork({ injectAt, healAt }: FaultSpan): boolean {
+    const { periods } = this.#run.holds;
+    const from = periods?.startOf(periods.numberAt(injectAt)) ?? injectAt;
+    return this.#starts.some((at) => at >= from && at < healAt);
+  }
+
+  conclude(): CompleteCheckResult {
+    const { begin, faults } = this.#run;
+    const required = faults.all.filter(({ step }) => mustMeet(begin.coverage, step));
+    const unmet = required.filter((fault) => !this.#hasMetWork(fault));
+    const { contendedPeriods } = this.#lateCopies;
+    const missing = [
+      ...(this.#finished === 0 ? ['No job was finished, so nothing was tested.'] : []),
+      ...(this.#finished > 0 && contendedPeriods === 0
+        ? ['No second copy was seen to ask for work that had begun, so nothing was tested.']
+        : []),
+      ...unmet.map(({ words }) => `"${words}" came in a period without work.`),
+      ...neverInjected(
+        begin.coverage,
+        required.map(({ step }) => step),
+      ).map((step) => `The fault of step "${step}" never came, and it was to meet a job.`),
+    ];
+    return {
+      name: this.name,
+      verdict: missing.length > 0 ? 'inconclusive' : 'pass',
+      measured: { what: 'periods in which a second copy asked', value: `${contendedPeriods}, with ${plural(this.#starts.length, 'job')}` },
+      values: {
+        grants: this.#starts.length,
+        attempts: begin.work ? null : this.#attempts,
+        contended: contendedPeriods,
+        faults: required.length,
+        met: required.length - unmet.length,
+        injected: faults.all.length,
+        lostUnmet: 0,
+      },
+      findings: missing.map((text): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true })),
+    };
+  }
+}

@@ -1,0 +1,47 @@
+/** Finds readers whose data changed while they held the lock. A reader reads at the start and at the end of its hold. */
+import type { Hold, Holds } from '../../../history/holds.ts';
+import type { EventOf } from '../../../model/event.ts';
+import { holderIncarnation, incarnationOf } from '../../../model/life.ts';
+import type { Finding } from '../../../model/verdict.ts';
+import { FirstFindings } from '../first-findings.ts';
+
+interface Read {
+  readonly value: string | undefined;
+  readonly line: number;
+}
+
+export class TornReads {
+  readonly #holds: Holds;
+  readonly #reads = new Map<Hold, Read[]>();
+  readonly #findings = new FirstFindings();
+
+  constructor(holds: Holds) {
+    this.#holds = holds;
+  }
+
+  read(event: EventOf<'ok'>, line: number): void {
+    const hold = this.#holds.open(event.key).find((open) => open.shared && holderIncarnation(open) === incarnationOf(event));
+    if (hold) this.#reads.set(hold, [...(this.#reads.get(hold) ?? []), { value: event.value, line }]);
+  }
+
+  closed(hold: Hold): void {
+    const [first, last] = this.#reads.get(hold) ?? [];
+    this.#reads.delete(hold);
+    if (!first || !last || first.value === last.value || hold.certainLine < last.line) return;
+    const { key, contender } = hold;
+    const text = `The data of ${key} changed while ${contender} was reading it.`;
+    this.#findings.add({
+      check: 'ledger',
+      text,
+      key,
+      contenders: [contender],
+      lines: [first.line, last.line],
+      counts: true,
+      ofOverlap: true,
+    });
+  }
+
+  get findings(): readonly Finding[] {
+    return this.#findings.all;
+  }
+}

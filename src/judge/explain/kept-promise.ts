@@ -1,0 +1,27 @@
+/** Says in a sentence or two which promise a lock has kept, if it is more than one holder at a time. */
+import type { Contract } from '../../model/contract.ts';
+import { plural } from '../../model/phrases.ts';
+
+interface Counts {
+  readonly holds: number;
+  /** Attempts that found no room. For scheduled work: periods in which a second copy asked. */
+  readonly contended: number;
+  readonly faults: number;
+}
+
+/** Undefined for a lock with one holder. */
+export const describeKeptPromise = (
+  { permits, readWrite, oncePer }: Contract,
+  { holds, contended, faults }: Counts,
+): string[] | undefined => {
+  const keptOut = `${plural(contended, 'time')} another contender had to wait.`;
+  if (permits) return [`${plural(holds, 'hold')}, and never more than ${permits} at once. ${keptOut}`];
+  if (readWrite) return [`${plural(holds, 'hold')}, and no writer ever met another holder. ${keptOut}`];
+  if (!oncePer) return undefined;
+  return [
+    `${plural(holds, 'job')}, and none done twice in one ${oncePer.words}. In ${plural(contended, 'period')} a second copy asked too.`,
+    ...(faults > 0
+      ? ['A lock that a fault ends can repeat the work only in the rest of its period. A longer period leaves more time for that.']
+      : []),
+  ];
+};

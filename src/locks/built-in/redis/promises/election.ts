@@ -1,0 +1,32 @@
+/** An election on Redis, as in Kubernetes: one record with the leader and the end of its lease. No leader releases it. */
+import type { LockDefinition } from '../../../../model/lock.ts';
+import { withMistake } from '../../with-mistake.ts';
+import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';
+
+const START = `local leader, ends = unpack(redis.call('hmget', key, 'leader', 'ends'))\nends = tonumber(ends or 0)\n`;
+const LEAD = `redis.call('hset', key, 'leader', token, 'ends', now + ttl) return 1`;
+
+const SCRIPTS: LockScripts = {
+  acquire: `${START}if ends > now then return 0 end ${LEAD}`,
+  release: `${START}return leader == token and 1 or 0`,
+  extend: `${START}if leader ~= token or ends <= now then return 0 end ${LEAD}`,
+};
+
+export const election: LockDefinition = {
+  ...ON_ONE_PRIMARY,
+  name: 'election',
+  sentence: 'An election on Redis: one record that stays, and that a candidate takes over when its lease has ended.',
+  contract: { leader: true },
+  connect: (context) => scriptedLock(context, SCRIPTS),
+};
+
+const mistaken = withMistake(election, 'An election');
+
+export const BROKEN_ELECTIONS: readonly LockDefinition[] = [
+  mistaken('election-in-seconds', 'it adds the lease in seconds to a time in milliseconds', (context) =>
+    scriptedLock(context, { ...SCRIPTS, acquire: SCRIPTS.acquire.replace('now + ttl', 'now + math.floor(ttl / 1000)') }),
+  ),
+  mistaken('election-for-life', 'a candidate takes over only an empty record', (context) =>
+    scriptedLock(context, { ...SCRIPTS, acquire: `${START}if leader then return 0 end ${LEAD}` }),
+  ),
+];

@@ -1,0 +1,55 @@
+/** At the end of a run a semaphore must still have all its permits. So holders stay for a while, until it is full and keeps another contender out. */
+import type { Occupancy } from '../../history/occupancy.ts';
+import { ALL_PERMITS } from '../../history/recovery.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import { duration } from '../../model/phrases.ts';
+import type { Workload } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+import type { NemesisLog } from '../nemesis/nemesis-log.ts';
+import { unlessLate } from '../nemesis/unless-late.ts';
+import type { Watch } from '../nemesis/watch.ts';
+import type { Contenders } from '../testbed/contenders.ts';
+
+const LONGEST_STAY: Millis = 2_000;
+/** A holder leaves well before its lease ends. */
+const STAY_SHARE = 0.4;
+/** The permit of a dead holder may outlast it by two sessions. After that, programs get this time to start and to ask. */
+const PATIENCE: Millis = 10_000;
+
+interface FillOptions {
+  readonly workload: Workload;
+  /** Has followed the run from its start. */
+  readonly occupancy: Occupancy;
+  readonly contenders: Contenders;
+  readonly watch: Watch;
+  readonly log: NemesisLog;
+  readonly signal: AbortSignal;
+}
+
+export const fillPermits = async ({
+  workload: { ttl, contract },
+  occupancy,
+  contenders,
+  watch,
+  log,
+  signal,
+}: FillOptions): Promise<void> => {
+  const setGates = (state: 'open' | 'closed'): Promise<unknown> =>
+    Promise.all(contenders.askers.map((name) => contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl))));
+  const next = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
+    unlessLate(watch.next(wanted, limit, signal), undefined, signal);
+  const limit = 2 * ttl + PATIENCE;
+  watch.mark();
+  log.milestone(ALL_PERMITS, 'triggered', `holders stay until ${contract?.permits} are inside`);
+  contenders.recover();
+  await setGates('closed');
+  if (await next(() => occupancy.isFull, limit)) {
+    log.milestone(ALL_PERMITS, 'recovered', `${contract?.permits} holders were inside at once`);
+    watch.mark();
+    await next(
+      (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && occupancy.blockersOf(event.writer).length > 0,
+      PATIENCE,
+    );
+  } else log.milestone(ALL_PERMITS, 'missed', `the semaphore did not fill within ${duration(limit)}`);
+  await setGates('open');
+};

@@ -1,0 +1,69 @@
+/**
+ * Fills a semaphore around one holder. The companions take the other permits, and keep them until that holder has left. So the story's own contenders
+ * compete for one permit, as for a mutex.
+ */
+import { Occupancy } from '../../history/occupancy.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import { list } from '../../model/phrases.ts';
+import type { Story } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+import type { ContenderControl } from '../faults/contender-control.ts';
+import type { AcquireGates } from './acquire-gates.ts';
+import type { NemesisLog } from './nemesis-log.ts';
+import { unlessLate } from './unless-late.ts';
+import type { Watch } from './watch.ts';
+
+const FILL_LIMIT: Millis = 10_000;
+
+interface CompanionsOptions {
+  readonly story: Story;
+  readonly contenders: ContenderControl;
+  readonly watch: Watch;
+  readonly log: NemesisLog;
+  readonly signal: AbortSignal;
+}
+
+export class Companions {
+  readonly #options: CompanionsOptions;
+  readonly #acquireGates: AcquireGates;
+  readonly #names: readonly string[];
+  readonly #occupancy = new Occupancy();
+  #holder: string | undefined;
+
+  constructor(options: CompanionsOptions, acquireGates: AcquireGates) {
+    this.#options = options;
+    this.#acquireGates = acquireGates;
+    this.#names = options.story.workload.companions ?? [];
+  }
+
+  /** Call with every event. */
+  see(event: HistoryEvent): void {
+    this.#occupancy.see(event);
+    // They may have died since, and then need no gates.
+    if (this.#holder !== undefined && !this.#occupancy.has(this.#holder)) this.dismiss().catch(() => {});
+  }
+
+  /** Resolves when all are inside, or the holder has left. If neither happens in time, the step is recorded as missed. */
+  async join(step: string, holder: string): Promise<void> {
+    const { watch, log, signal } = this.#options;
+    if (this.#names.length === 0 || this.#holder !== undefined || !this.#occupancy.has(holder)) return;
+    this.#holder = holder;
+    await this.#setExitGates('closed');
+    if (this.#holder === holder) await this.#acquireGates.let(this.#names);
+    const outside = (): string[] => (this.#holder === holder ? this.#names.filter((name) => !this.#occupancy.has(name)) : []);
+    const isFilled = (): boolean => outside().length === 0;
+    if (!isFilled()) await unlessLate(watch.next(isFilled, FILL_LIMIT, signal), undefined, signal);
+    if (!isFilled()) log.milestone(step, 'missed', `${list(outside())} got no permit beside ${holder}, so the semaphore was not full`);
+  }
+
+  /** Lets them leave, and keeps them out until the next holder. */
+  async dismiss(): Promise<void> {
+    if (this.#holder === undefined) return;
+    this.#holder = undefined;
+    await Promise.all([this.#acquireGates.keep(this.#names), this.#setExitGates('open')]);
+  }
+
+  async #setExitGates(state: 'open' | 'closed'): Promise<void> {
+    await Promise.all(this.#names.map((name) => this.#options.contenders.gate(name, 'exit', state)));
+  }
+}

@@ -1,0 +1,30 @@
+/** Rules for locks that promise something other than one holder. */
+import { contractInWords, hasOneHolder, MUTEX } from '../../../model/contract.ts';
+import { isSelfDriven } from '../../../model/custom-lock.ts';
+import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
+import { faultsOf } from '../../../model/scenario.ts';
+import { namesContenders, nodesNamedIn, waitsFor } from '../story-steps.ts';
+import type { Rule } from './rule.ts';
+
+/** Each permit takes a process. */
+const MOST_PERMITS = 16;
+
+export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isReplay }) => {
+  if (isReplay || hasOneHolder(contract)) return undefined;
+  const { steps, workload } = story;
+  const { permits = 1, oncePer } = contract;
+  const objection = (why: string) => ({ why: `${why}, and ${lock.name} is ${contractInWords(contract)}` });
+  if (permits > MOST_PERMITS)
+    return { ...objection('starts a process for each permit'), hint: `Test the same code with ${MOST_PERMITS} permits or fewer.` };
+  if (oncePer && oncePer.length > LONGEST_AWAITED_PERIOD && steps.length + faultsOf(story).length > 0)
+    return { ...objection('needs several periods'), hint: 'Test the same code with a period of seconds: --once-per 2s.' };
+  if (workload.fenced) return objection('checks the fencing tokens of one holder after another');
+  if (steps.some(({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined))
+    return objection("watches the key of the lock's only holder");
+  if (lock.customLock && nodesNamedIn(story).some((name) => /\bvotes?\b/.test(name)))
+    return objection("must know which servers have the key of the lock's only holder");
+  const canFill = steps.some((step) => waitsFor(step, 'enter'));
+  if (permits > 1 && !workload.contract && !isSelfDriven(lock.customLock?.traits) && namesContenders(story) && !canFill)
+    return objection('needs one contender to keep the others out');
+  return undefined;
+};

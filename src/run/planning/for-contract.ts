@@ -1,0 +1,96 @@
+/** Adapts a story, which is written for a mutex, to what its lock promises. */
+import { type Contract, contractInWords, isMutex, MUTEX } from '../../model/contract.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { LockDefinition } from '../../model/lock.ts';
+import { LONGEST_AWAITED_PERIOD, type Period } from '../../model/period.ts';
+import { contenderNames, DEFAULT_LIMIT, type Role, type Story } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+import { mapSteps, namesContenders, waitsFor } from './story-steps.ts';
+
+/**
+ * The lock's own contract, with the values of the story and then of the command line.
+ * @throws UsageError if they ask a built-in lock for a promise that it does not make
+ */
+export const contractOf = (lock: LockDefinition, requested: Contract | undefined, ofStory?: Contract): Contract => {
+  const { contract: own = MUTEX } = lock;
+  const asked = { ...ofStory, ...requested };
+  if (!lock.customLock && Object.keys(asked).some((promise) => !(promise in own)))
+    throw new UsageError(`the lock ${lock.name} is ${contractInWords(own)}, not ${contractInWords(asked)}`, {
+      hint: '`redlock-chaos list` shows a built-in lock for each promise.',
+    });
+  return { ...own, ...asked };
+};
+
+/** A story that has a contract already, as in a replay, was adapted in its first run, or is written for that contract. */
+export const forContract = (story: Story, contract: Contract, isSelfDriven: boolean): Story => {
+  if (isMutex(contract)) return story;
+  const { permits, readWrite, leader, oncePer } = contract;
+  let adapted: Story = { ...story, workload: { ...story.workload, contract } };
+  if (story.workload.contract) return adapted;
+  if (permits) adapted = withCompanions(adapted, permits, isSelfDriven);
+  if (readWrite) adapted = withReaders(adapted);
+  if (leader) adapted = withSlowHandovers(adapted);
+  if (oncePer) adapted = withTimers(adapted, oncePer);
+  return adapted;
+};
+
+const withRoles = (story: Story, names: readonly string[], change: (index: number) => Role): Story => {
+  const { roles = {} } = story.workload;
+  const changed = names.map((name, index) => [name, { ...roles[name], ...change(index) }]);
+  return { ...story, workload: { ...story.workload, roles: { ...roles, ...Object.fromEntries(changed) } } };
+};
+
+/**
+ * Adds a contender for each further permit. Where a step waits for a holder, they fill the semaphore while that holder is inside, so that the story's
+ * own contenders compete for one permit. Elsewhere they simply contend.
+ */
+const withCompanions = (story: Story, permits: number, isSelfDriven: boolean): Story => {
+  const { contenders, waiting = [], roles } = story.workload;
+  const all = contenderNames(contenders + permits - 1);
+  const companions = all.slice(contenders);
+  const workload = { ...story.workload, contenders: all.length };
+  if (isSelfDriven || !story.steps.some((step) => waitsFor(step, 'enter'))) return { ...story, workload };
+  const accompanied = { ...story, workload: { ...workload, companions, waiting: [...waiting, ...companions] } };
+  const extend = roles?.['c1']?.extend;
+  return extend ? withRoles(accompanied, companions, () => ({ extend })) : accompanied;
+};
+
+/** Stories aim their faults at c1, and need it to conflict with all others. If a story names no contender, every other one reads. */
+const withReaders = (story: Story): Story => {
+  const everyOther = contenderNames(story.workload.contenders).filter((_, index) => index % 2 === 0);
+  return withRoles(story, namesContenders(story) ? ['c1'] : everyOther, () => ({ shared: true }));
+};
+
+/** Lets each step and the recovery wait this long for each hold that it counts. */
+const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story => {
+  const slower = mapSteps(story, (step) => {
+    const { when, limit = DEFAULT_LIMIT } = step;
+    const holds = when.on === 'gate' ? when.after + story.workload.contenders : when.on === 'event' ? (when.count ?? 1) + 1 : 0;
+    return { ...step, limit: limit + holds * perHold };
+  });
+  return { ...slower, recovery: { ...story.recovery, grants, within: story.recovery.within + (grants + 1) * perHold } };
+};
+
+/** The next candidate has taken over this long after a lease has ended. */
+const TAKEOVER: Millis = 3_000;
+
+/** A leader that does not release keeps the others out for a lease. It would lead again at once, so in a story without steps it stays away. */
+const withSlowHandovers = (story: Story): Story => {
+  const { workload, steps } = story;
+  const handover = workload.ttl + TAKEOVER;
+  const slower = withTimeForHolds(story, handover, Math.min(2, story.recovery.grants));
+  return steps.length > 0 ? slower : { ...slower, workload: { ...workload, think: [handover, handover] } };
+};
+
+const TIMER_SKEW: Millis = 200;
+/** Enough periods to see one that is skipped. */
+const PERIODS_SEEN = 4;
+
+/** Each timer fires a little later than the one before, and all within the first part of the period. */
+const withTimers = (story: Story, { length }: Period): Story => {
+  const names = contenderNames(story.workload.contenders);
+  const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
+  const timed = withRoles(story, names, (index) => ({ timer: index * skew }));
+  if (length > LONGEST_AWAITED_PERIOD) return { ...timed, recovery: { ...story.recovery, grants: 1 } };
+  return withTimeForHolds(timed, length, Math.min(PERIODS_SEEN, story.recovery.grants));
+};
