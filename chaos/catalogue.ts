@@ -1,5 +1,6 @@
 /** The scenarios that come with redlock-chaos, in the order of the list. A file has one scenario, or several variants. */
 import type { Scenario } from '../src/index.ts';
+import aftermath from './aftermath.ts';
 import appendOnlyFile from './append-only-file.ts';
 import baseline from './baseline.ts';
 import clockJump from './clock-jump.ts';
@@ -75,6 +76,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ignoreValidity,
   lateRelease,
   lateExtend,
+  aftermath,
   eventLoopBlock,
   retryStorm,
   random,

@@ -26,7 +26,7 @@ export const programFor = (suite: string): Program =>
   new Program(`npm run bench:${suite} --`)
     .argument('[names...]', 'what to measure; default: everything')
     .option('--for <time>', 'how long a hunt lasts at most', '5m')
-    .option('--sweep-only', 'end each hunt after its sweep')
+    .option('--sweep-only', 'end each hunt after its single faults')
     .option('--parallel <n>', 'commands at once', wholeNumber('--parallel'), 1)
     .option('--jobs <n>', 'runs at once in each command', wholeNumber('--jobs'))
     .option('--infra <where>', 'where the servers run', 'local')
@@ -127,7 +127,8 @@ export class Benchmark {
 
   #optionsOf({ command, scenarios }: Measurement): string[] {
     const { for: time, sweepOnly, infra, jobs } = this.#flags;
-    const own = command === 'hunt' ? ['--for', time, ...(sweepOnly ? ['--sweep-only'] : [])] : scenarios === undefined ? [] : [scenarios];
+    const own =
+      command === 'hunt' ? ['--for', time, ...(sweepOnly ? ['--only', 'single'] : [])] : scenarios === undefined ? [] : [scenarios];
     return [...own, '--seed', '1', '--infra', infra, ...(jobs === undefined ? [] : ['--jobs', String(jobs)])];
   }
 }

@@ -28,6 +28,7 @@ export const BREACHES = {
   'residue:abandoned-entry': { duty: 'let go', title: 'It leaves an entry behind that its session keeps alive' },
   'residue:never-released': { duty: 'let go', title: 'It sends no release, although its link works' },
   'liveness:lost-wake-up': { duty: 'wake up', title: 'A waiter sleeps on although the lock is free' },
+  'liveness:no-reconnect': { duty: 'wake up', title: 'A waiter hangs after its connection has ended' },
   'liveness:never-granted': { duty: 'wake up', title: 'It keeps failing to take a lock that is free' },
 } as const satisfies Readonly<Record<string, BreachDefinition>>;
 

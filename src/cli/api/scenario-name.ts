@@ -1,5 +1,6 @@
 /** The scenarios that come with redlock-chaos, so that editors complete their names. A test compares them with the catalogue. */
 export const SCENARIO_NAMES = [
+  'aftermath',
   'aof-restart',
   'aof-slow-disk',
   'baseline',

@@ -195,6 +195,11 @@ describe('wake up', () => {
     ['a waiter sleeps beyond any backoff', () => waiting().give('c2').wait(7_000), 'liveness:lost-wake-up'],
     ['a fair queue refuses it', () => waiting().give('c2').send('c1', 'SET', 'nil').wait(7_000)],
     ['the first in the queue sleeps', () => leaveLine(inLine()).wait(7_000), 'liveness:lost-wake-up'],
+    ['it never connects again', () => waiting().disconnect('c1').give('c2').wait(7_000), 'liveness:no-reconnect'],
+    [
+      'it connects again after a backoff',
+      () => waiting().disconnect('c1').give('c2').wait(7_000).send('c1', 'SET', 'OK', CREATED).enter('c1'),
+    ],
     ['its script is gone for good', () => failing('NOSCRIPT'), 'liveness:never-granted'],
     ['the server is not ready', () => failing('LOADING')],
   ]);

@@ -81,8 +81,13 @@ export class Evidence {
     return this.#record.watches.get(store)?.some((watch) => watch.from <= from && watch.to >= Math.min(to, this.end)) ?? false;
   }
 
+  /** When a connection of the process last ended in this time. */
+  lastLostConnection(process: string, from: Nanos, to: Nanos): Nanos | undefined {
+    return this.#record.connections.findLast(({ by, state, at }) => by === process && state === 'closed' && at >= from && at <= to)?.at;
+  }
+
   hasLostConnection(process: string, from: Nanos, to: Nanos): boolean {
-    return this.#record.connections.some(({ by, state, at }) => by === process && state === 'closed' && at >= from && at <= to);
+    return this.lastLostConnection(process, from, to) !== undefined;
   }
 
   /** The earliest time at which a change can have happened. Its line has the latest. */

@@ -67,16 +67,22 @@ export class Talk extends HistoryBuilder {
     return this.line(writer, { type: 'ok', op, f: 'release', key: KEY });
   }
 
+  /** The tap closes the contender's connection. */
+  disconnect(by: string): this {
+    const close = (): this => this.line(TAP, { type: 'connection', by, node: 'redis-1', connection: 1, state: 'closed' });
+    return this.during(`${by}>redis-1`, close, 'close-after');
+  }
+
   lose(writer: string): this {
     return this.line(writer, { type: 'exit', op: 0, key: KEY, lost: true });
   }
 
   /** A fault of the contender's link, while this happens. */
-  during(target: string, happen: (talk: this) => unknown): this {
+  during(target: string, happen: (talk: this) => unknown, kind = 'cut'): this {
     const fault = {
       type: 'fault',
       step: 'fault',
-      fault: 'cut',
+      fault: kind,
       targets: [target],
       nodes: target.split('>').slice(1),
       detail: 'cut',

@@ -1,10 +1,13 @@
 /** Wake up: a waiter that runs and is connected gets a lock that is free. Backoff, lock delays and fair queues are no breach. */
+import type { TimeSpan } from '../../history/time-span.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { Entry, Exchange } from './entries.ts';
 import { type Evidence, LAG } from './evidence.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
 import { patienceOf, type Stall } from './stalls.ts';
+import type { Turn } from './turns.ts';
 
 /** A waiter that is notified of a release takes the lock within this time, also on a busy machine. */
 const PROMPT: Nanos = nanos(1_500);
@@ -51,6 +54,7 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
   // Its notification cannot have been lost on the way, or have gone to another waiter.
   const wasNotified =
     last?.ended?.what === 'deleted' &&
+    last.ended.by !== undefined &&
     last.owner !== process &&
     evidence.exchanges(process, from, stall.to).some(({ listens }) => listens) &&
     !evidence.hasLostConnection(process, from, stall.to) &&
@@ -84,33 +88,46 @@ const mayBeQueued = ({ turns: [{ process }] }: Stall, { from, place }: Opening, 
   (sent.some(({ listens, reply, changes }) => !listens && reply && !reply.error && changes.length === 0) ||
     evidence.turns.some((turn) => turn.process !== process && turn.died && !turn.entered && turn.to < from));
 
-const lostWakeUp = (stall: Stall, opening: Opening, sent: readonly Exchange[], evidence: Evidence): Accusation | undefined => {
+/** A client that backs off may stay away for about as long as it was cut off. */
+const neverReconnects = (turn: Turn, { from, to }: TimeSpan, bound: Nanos, evidence: Evidence): Accusation | undefined => {
+  const { asker, process, key } = turn;
+  const faults = evidence.faultsOn(process, turn.from, to);
+  const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
+  if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < bound + outage) return undefined;
+  const last = evidence.exchanges(process, turn.from, to).at(-1);
+  return {
+    name: 'liveness:no-reconnect',
+    contenders: [asker],
+    key,
+    text: `${asker} lost a connection while it asked for the lock. It neither failed nor sent a request, while the lock was free for ${span(from, to)}.`,
+    advice: 'When a connection ends, fail its pending requests, or connect again and repeat them.',
+    proof: [...askLine(turn), ...(last ? [exchangeLine(last, `and nothing follows for ${span(last.at, to)}`)] : [])],
+  };
+};
+
+/** `bound`: how long it may sleep beside a free lock. */
+const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
   const { to, turns } = stall;
   const { from, last, place } = opening;
   const turn = turns.findLast((one) => one.from <= from + LAG) ?? turns[0];
   const { asker, process, key } = turn;
-  const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < from + PROMPT / 2 || at > to - LAG);
-  if (
-    !isAsleep ||
-    mayBeQueued(
-      stall,
-      opening,
-      sent.filter(({ at }) => at < to - LAG),
-      evidence,
-    )
-  )
-    return undefined;
-  const wasCutOff = evidence.hasLostConnection(process, turn.from, to);
-  if (wasCutOff && !evidence.exchanges(process, from, to).some(({ reply }) => reply)) return undefined;
+  const cutOffAt = evidence.lastLostConnection(process, turn.from, to - LAG);
+  const connectedAt = cutOffAt === undefined ? from : evidence.exchanges(process, cutOffAt, to).find(({ reply }) => reply)?.at;
+  const asleepSince = Math.max(from, connectedAt ?? from);
+  const sent = evidence.lockExchanges(process, asleepSince, to - LAG);
+  const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < asleepSince + PROMPT / 2);
+  if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, evidence)) return undefined;
+  if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, evidence);
   const before = evidence.lockExchanges(process, turn.from, to - LAG).slice(-2);
   return {
     name: 'liveness:lost-wake-up',
     contenders: [asker],
     key,
-    text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${asker} did not take it.`,
-    advice: wasCutOff
-      ? 'After a connection was lost, set the watch again and read the lock again.'
-      : 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.',
+    text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${asker} did not take the lock.`,
+    advice:
+      cutOffAt !== undefined
+        ? 'After a connection was lost, set the watch again and read the lock again.'
+        : 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.',
     proof: [
       ...askLine(turn),
       ...before.map((exchange) => exchangeLine(exchange)),
@@ -127,8 +144,9 @@ export function* wakeUp(evidence: Evidence, stalls: readonly Stall[]): Generator
     const opening = openingOf(stall, evidence);
     if (!opening) continue;
     const [{ process }] = stall.turns;
-    if (stall.to - opening.from - evidence.paused(process, opening.from, stall.to) < boundOf(stall, opening, handovers, evidence)) continue;
+    const bound = boundOf(stall, opening, handovers, evidence) + evidence.paused(process, opening.from, stall.to);
+    if (stall.to - opening.from < bound) continue;
     const sent = evidence.lockExchanges(process, opening.from, stall.to);
-    yield neverGranted(stall, opening, sent) ?? lostWakeUp(stall, opening, sent, evidence);
+    yield neverGranted(stall, opening, sent) ?? lostWakeUp(stall, opening, bound, evidence);
   }
 }

@@ -75,7 +75,9 @@ export const learnFrom = async (history: HistorySource, phases: readonly LockPha
   // A waiter that polls wakes up with an ordinary attempt.
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) sent.delete('waking');
   const requests = [...sent].flatMap(([phase, all]) => {
-    const heartbeat = phase === 'waiting' || phase === 'holding' ? all.find(({ topic }) => topic === 'heartbeat') : undefined;
+    const isLong = phase === 'waiting' || phase === 'holding';
+    // A waiter with a long session may send none in the time that it was watched.
+    const heartbeat = isLong ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat') : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
     return [...distinct(others, phase), ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
       phase,

@@ -49,6 +49,7 @@ export class Sweep {
   readonly #known: Set<string>;
   #tally: Tally;
   #runs = 0;
+  #renews = false;
 
   constructor(options: SweepOptions) {
     this.#options = options;
@@ -60,6 +61,7 @@ export class Sweep {
     const { ground, stages, signal, shard: { index, total } = WHOLE } = this.#options;
     const lock = await this.#learn();
     if (!lock) return;
+    this.#renews = lock.renews;
     // Each machine learns for itself, so a trial belongs to a part by its name alone.
     const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
     const plans = stages.map((stage) => [stage, PLANS[stage](lock, ground).filter(isMine)] as const);
@@ -159,7 +161,7 @@ export class Sweep {
   }
 
   #storyOf(trials: readonly PlannedTrial[]): Story {
-    return withLockOptions(storyOfTrials(trials, this.#options.ground), this.#options.lockOptions);
+    return withLockOptions(storyOfTrials(trials, this.#options.ground, this.#renews), this.#options.lockOptions);
   }
 
   #run(trials: readonly PlannedTrial[], more: { name?: string; onStep?: (step: string) => void } = {}): Promise<RunResult | undefined> {

@@ -9,19 +9,23 @@ import type { PlannedTrial } from './plan-trials.ts';
 
 const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'mutual-exclusion:expired-grant', 'grant'] as const;
 
+/** The first shows whether the lock renews, which decides how long a rival can hold it in the others. */
 export const phasesOn = ({ ownWork }: HuntGround): readonly LockPhase[] =>
-  ownWork === undefined ? ['acquiring', 'waiting', 'waking', 'holding', 'releasing'] : ['working'];
+  ownWork === undefined ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing'] : ['working'];
 
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean =>
   typeof fault === 'object' && !effectsOf(fault.kind).hitsContender && !effectsOf(fault.kind).cancels;
 
-/** All trials must ask for the same lease. */
-export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGround): Story => {
+/** All trials must ask for the same lease. `renews`: the lock is known to renew. */
+export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGround, renews: boolean): Story => {
   const { topology, voters, queues, ownWork } = ground;
   const ttl = trials[0]?.ttl ?? ground.ttl;
   const cast = { contenders: queues ? 3 : 2, ...(trials.some(({ trial }) => trial.sibling) && { roles: { [VICTIM]: { askers: 2 } } }) };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
-  const warmUp: PlannedTrial = { name: 'warm-up', trial: { phase: ownWork === undefined ? 'waking' : 'working' } };
+  const warmUp: PlannedTrial = {
+    name: 'warm-up',
+    trial: { phase: ownWork === undefined ? (renews ? 'holding' : 'acquiring') : 'working' },
+  };
   const steps = [warmUp, ...trials].map(({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }));
   return {
     ...(voters.length > 0 && { servers: { independent: voters.length } }),

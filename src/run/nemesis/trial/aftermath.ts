@@ -35,8 +35,7 @@ export class Aftermath {
   readonly #names: readonly string[];
   readonly #ttl: Millis;
   readonly #signal: AbortSignal;
-  /** Undefined until a hold was long enough to show it. */
-  #renews: boolean | undefined;
+  readonly #isKnownToRenew: boolean;
 
   constructor(cast: Cast, begin: Begin, { names, ttl, signal }: Setting) {
     this.expiry = millis(lockModelOf(begin).outlivesOwner) || ttl;
@@ -45,12 +44,12 @@ export class Aftermath {
     this.#names = names;
     this.#ttl = ttl;
     this.#signal = signal;
-    this.#renews = begin.renewed;
+    this.#isKnownToRenew = begin.renewed === true;
   }
 
-  /** A holder can keep the lock for longer than a lease. */
+  /** A holder can keep the lock for longer than a lease. A trial in the phase `holding` finds that out. */
   get renews(): boolean {
-    return this.#renews === true;
+    return this.#isKnownToRenew || this.#cast.count('renewals') > 0;
   }
 
   /** @throws StuckError */
@@ -91,10 +90,9 @@ export class Aftermath {
     const cast = this.#cast;
     const renewals = cast.count('renewals', VICTIM);
     const hasRenewed = (): boolean => cast.count('renewals', VICTIM) > renewals;
-    this.#renews ??= await cast.until(hasRenewed, 0.9 * this.#ttl);
     await cast.ask(RIVAL);
     const isOver = (): boolean => !cast.is(VICTIM, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
-    if (this.#renews) await cast.until(isOver, 1.2 * this.#ttl);
+    if (this.renews) await cast.until(isOver, 1.2 * this.#ttl);
     await pause(SENT, this.#signal);
   }
 }

@@ -1,4 +1,5 @@
 /** Directs each contender by its gates, one move at a time, and knows from the history what it is doing. */
+import type { ChangeLine } from '../../../model/conversation.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -16,9 +17,9 @@ export class Cast {
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #wishes = new Map<string, 'once' | 'until-inside'>();
-  /** The owners of the entries on the servers, by node and name. */
-  readonly #entries = new Map<string, string | undefined>();
-  /** How often each contender has entered, and has renewed its lock or sent a request during a hold. */
+  /** The lines that created the entries on the servers, by node and name. */
+  readonly #entries = new Map<string, ChangeLine>();
+  /** How often each contender has entered, renewed its lock or session during a hold, and sent a request about the lock. */
   readonly #counts = { enters: new Map<string, number>(), renewals: new Map<string, number>(), requests: new Map<string, number>() };
 
   constructor(contenders: ContenderControl, watch: Watch, signal: AbortSignal) {
@@ -54,16 +55,22 @@ export class Cast {
         return;
       case 'request':
         if (event.topic === 'lock') this.#count('requests', event.by);
+        if (event.topic === 'heartbeat' && this.#holdsBySession(event.by)) this.#count('renewals', event.by);
         return;
       case 'change':
         this.#changed(event);
     }
   }
 
-  #changed({ node, key, entry, what, by, replicated }: Extract<HistoryEvent, { type: 'change' }>): void {
+  #holdsBySession(name: string): boolean {
+    return this.is(name, 'inside') && [...this.#entries.values()].some(({ by, ephemeral }) => by === name && ephemeral);
+  }
+
+  #changed(change: ChangeLine): void {
+    const { node, key, entry, what, by, replicated } = change;
     const id = JSON.stringify([node, key, entry]);
     if (replicated) return;
-    if (what === 'created') this.#entries.set(id, by);
+    if (what === 'created') this.#entries.set(id, change);
     else if (what !== 'renewed' && what !== 'overwritten') this.#entries.delete(id);
     else if (by !== undefined && this.is(by, 'inside')) this.#count('renewals', by);
   }
@@ -93,7 +100,7 @@ export class Cast {
   }
 
   hasEntry(name: string): boolean {
-    return [...this.#entries.values()].includes(processOf(name));
+    return [...this.#entries.values()].some(({ by }) => by === processOf(name));
   }
 
   /** Lets it ask for the lock. Once inside, it stays until `leave`. */

@@ -11,6 +11,10 @@ export const MOMENT: Millis = 250;
 export const TIMEOUTS: Millis = 8_000;
 /** Longer than the duties give a lock to tell its holder. */
 const REACTION: Millis = 700;
+/** A lock that renews does so before this share of its lease is over. */
+const LAST_RENEWAL = 0.85;
+/** A waiter has sent each kind of its requests within this time, apart from heartbeats. */
+const FIRST_REQUESTS: Millis = 2_000;
 /** It joins the queue behind the victim. */
 const FOLLOWER = 'c3';
 
@@ -69,13 +73,17 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
 
     async play(trial) {
       const { phase, lasts, fault } = trial;
-      if (phase === 'holding') return void (await cast.until(() => !cast.is(VICTIM, 'inside'), 0.9 * ttl));
-      if (phase === 'releasing') {
+      if (phase === 'holding') {
+        const renewals = cast.count('renewals', VICTIM);
+        const hasShownAll = (): boolean => fault === undefined && cast.count('renewals', VICTIM) > renewals;
+        await cast.until(() => !cast.is(VICTIM, 'inside') || hasShownAll(), LAST_RENEWAL * ttl);
+      } else if (phase === 'releasing') {
         await cast.leave(VICTIM);
         await cast.until(() => cast.is(VICTIM, 'idle'), aftermath.patience);
       } else {
         await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(VICTIM, 'once'));
-        const wait = fault === undefined && typeof lasts === 'number' ? lasts : stay(0.9 * ttl);
+        const usualWait = stay(Math.min(LAST_RENEWAL * ttl, trial.heartbeat ? ttl : FIRST_REQUESTS));
+        const wait = fault === undefined && typeof lasts === 'number' ? lasts : usualWait;
         await cast.until(isVictimDone, phase === 'waiting' ? wait : aftermath.patience);
       }
       // Some requests, such as the end of a subscription, come after the call has returned.

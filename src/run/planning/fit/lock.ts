@@ -29,7 +29,11 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING))
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
   if (trials.some(({ phase }) => (phase === 'working') !== isSelfDriven(lock.customLock?.traits)))
-    return { why: 'has a trial whose phase does not fit: `working` is the only phase of a program with work of its own' };
+    return {
+      why: isSelfDriven(lock.customLock?.traits)
+        ? 'directs each move of the contenders, and this program decides them itself'
+        : 'has a trial in the phase `working`, which is for programs with work of their own',
+    };
   if (lock.stores === 'compare' && story.steps.length > 0)
     return {
       why: `needs a holder to disturb, and ${lock.name} is an optimistic lock without holders`,
