@@ -1,5 +1,6 @@
 /** Each duty, with a history that breaks it and the nearest ones that do not. */
 import { describe, expect, it } from 'vitest';
+import { KEY } from '../../history/history-builder.fixture.ts';
 import { nanos } from '../../model/time.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
@@ -40,6 +41,12 @@ describe('enter only on a grant', () => {
           .send('c1', 'SET', 'OK')
           .enter('c1')
           .change({ ...CREATED, by: 'c1', request: 1 }),
+    ],
+    ["it enters on its sibling's key", () => new Talk().take('c1').ask('c1/2').enter('c1/2').exit('c1/2').give('c1'), 'grant:no-grant'],
+    ['its sibling hands the key over', () => new Talk().take('c1').ask('c1/2').exit('c1').enter('c1/2').exit('c1/2')],
+    [
+      "its sibling's key has expired",
+      () => new Talk().take('c1').wait(1_000).change(EXPIRED).ask('c1/2').send('c1', 'SET', 'OK', CREATED).enter('c1/2').exit('c1'),
     ],
     ['nothing follows without a watch', () => new Talk().watch('off').ask('c1').send('c1', 'SET', 'OK').enter('c1')],
     [
@@ -136,6 +143,17 @@ describe('keep it', () => {
 });
 
 describe('let go', () => {
+  const cancelledRelease = (outcome: { type: 'ok' } | { type: 'info'; reason: string; cancelled: true }) => {
+    const fault = { type: 'fault', step: 'fault', fault: 'cancel', targets: ['c1'], nodes: [], detail: 'cancel' } as const;
+    const talk = afterOneRelease()
+      .line('nemesis', { ...fault, phase: 'inject' })
+      .exit('c1');
+    const op = talk.invoke('c1', 'release');
+    return talk
+      .line('c1', { ...outcome, op, f: 'release', key: KEY })
+      .wait(1_000)
+      .change(EXPIRED);
+  };
   const failedRelease = () => new Talk().take('c1').give('c1', (talk) => talk.send('c1', 'DEL', 'READONLY'));
   const orphan = (talk: Talk, effect: Parameters<Talk['take']>[1]) =>
     talk.ask('c1').send('c1', 'SET', undefined, effect).refused('c1').ask('c2');
@@ -161,6 +179,8 @@ describe('let go', () => {
           .change(EXPIRED),
       'residue:never-released',
     ],
+    ['it repeats a cancelled release, and sends nothing', () => cancelledRelease({ type: 'ok' }), 'residue:never-released'],
+    ['it does not repeat a cancelled release', () => cancelledRelease({ type: 'info', reason: 'it was cancelled', cancelled: true })],
     [
       'its release fails',
       () =>

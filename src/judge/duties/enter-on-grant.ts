@@ -5,7 +5,8 @@ import type { Nanos } from '../../model/time.ts';
 import { type Entry, STORE } from './entries.ts';
 import { type Evidence, LAG, lastWrite, storesOf } from './evidence.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
-import { type HeldTurn, NEVER } from './turns.ts';
+import { patienceOf } from './stalls.ts';
+import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
 
 /** An entry may be a grant for somebody else: some locks hand themselves over in a release. */
 const isOwnersAlone = (entry: Entry, at: Nanos, evidence: Evidence): boolean => {
@@ -80,6 +81,30 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
   };
 };
 
+/** The servers do not tell the askers of a process apart. But an entry on which one of them is inside is no grant for another. */
+const onSiblingsGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+  const { asker, process, key, entered } = turn;
+  const sibling = evidence
+    .turnsAt({ owner: process, key }, entered.at)
+    .filter(wasHeld)
+    .find(({ entered: { line }, exited }) => line < entered.line && exited?.how === 'done' && exited.line > entered.line);
+  if (!sibling || !evidence.isMutex) return undefined;
+  // An older record may have expired by the lock's own rule.
+  const shared = evidence.ownEntries(sibling, sibling.entered.at).filter((entry) => {
+    const age = entered.at - evidence.earliest(lastWrite(entry, sibling.entered.at));
+    return age < patienceOf(evidence) / 2 && (entry.ended ? evidence.earliest(entry.ended) : entry.to) > entered.at;
+  });
+  if (!shared[0] || storesOf(shared).size < evidence.quorum) return undefined;
+  return {
+    name: 'grant:no-grant',
+    contenders: [asker, sibling.asker],
+    key,
+    text: `${asker} entered on the key of ${sibling.asker}, another asker of its process, which was still inside.`,
+    advice: 'Give each hold a token of its own, or let the threads of a process take turns before they ask the servers.',
+    proof: [changeLine(shared[0].created), ...enterLine(sibling), ...askLine(turn), ...enterLine(turn)],
+  };
+};
+
 const WAIT = /^WAIT [1-9]/i;
 
 const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
@@ -101,7 +126,7 @@ const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined
 export function* enterOnlyOnGrant(evidence: Evidence): Generator<Accusation | undefined> {
   const hasReplicas = arrangementOf(evidence.run.begin.topology)?.abilities.includes('replication');
   for (const turn of evidence.holds.filter(({ asked }) => asked)) {
-    yield withoutGrant(turn, evidence);
+    yield withoutGrant(turn, evidence) ?? onSiblingsGrant(turn, evidence);
     if (hasReplicas) yield despiteWait(turn, evidence);
   }
 }
