@@ -16,7 +16,7 @@ import { blanksInWords, findInWords, rateInWords, type WrittenFind } from './hun
 
 export const handBack = async (find: Find, { runner, flags, progress, clock }: HuntBed): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
-  const { lock, topology } = runner.subject;
+  const [{ lock }, { topology }] = [runner.subject, result];
   runner.keep(result);
   const file = unusedFile(name);
   const command = shellWords(['npx', 'redlock-chaos', 'run', `./${file}`, ...optionsFor(lock, flags)]);

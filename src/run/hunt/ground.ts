@@ -7,6 +7,8 @@ import { ARRANGEMENTS, can, type TopologyKind } from '../../model/topology.ts';
 
 export interface HuntGround {
   readonly topology: TopologyKind;
+  /** Where the tap's faults are tried. They touch no server, so one server of a consensus system does for three, and starts sooner. */
+  readonly tapTopology: TopologyKind;
   /** The lease that contenders ask for. */
   readonly ttl: Millis;
   /** Neither the lock nor the user has fixed the lease. */
@@ -51,6 +53,7 @@ export const groundOf = (lock: LockDefinition, requested: Millis | undefined): H
   const canPauseAll = can(topology, 'protocol') && !can(topology, 'succession');
   return {
     topology,
+    tapTopology: (can(topology, 'consensus') && lock.topologies.find((kind) => kind === `${topology}-single`)) || topology,
     ttl: fixedTtl ?? (can(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
     voters: grants === 'majority' ? Array.from({ length: servers }, (_, index) => `redis-${index + 1}`) : [],

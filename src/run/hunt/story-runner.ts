@@ -27,6 +27,8 @@ export interface StoryRun {
   readonly name?: string;
   /** Default: the lock under test. */
   readonly lock?: LockDefinition;
+  /** Default: the servers of the subject. */
+  readonly topology?: TopologyKind;
   readonly signal: AbortSignal;
   /** Called with the name of each step, when its turn has come. */
   readonly onStep?: (step: string) => void;
@@ -56,10 +58,19 @@ export class StoryRunner implements Disposable {
   }
 
   /** @returns undefined if the signal has cut the run short */
-  async run({ story, seed, name, lock = this.subject.lock, signal, onStep, mayBePartial }: StoryRun): Promise<RunResult | undefined> {
+  async run({
+    story,
+    seed,
+    name,
+    lock = this.subject.lock,
+    topology = this.subject.topology,
+    signal,
+    onStep,
+    mayBePartial,
+  }: StoryRun): Promise<RunResult | undefined> {
     using turn = await this.#options.pool?.testbedStarts.take();
     if (signal.aborted) return undefined;
-    const result = await execute(planStory(story, { ...this.subject, lock }, seed, name), {
+    const result = await execute(planStory(story, { lock, topology }, seed, name), {
       ...this.#options,
       ...(turn && { turn }),
       progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },

@@ -39,7 +39,9 @@ const requestsIn = (events: readonly HistoryEvent[], phase: LockPhase, areIndepe
   const [from, to] = [lineOf('entered-phase'), lineOf('left-phase')];
   const sent = events
     .slice(from, Math.max(from, to))
-    .filter((event): event is Request => event.type === 'request' && event.by === VICTIM && event.topic !== 'other');
+    .filter(
+      (event): event is Request => event.type === 'request' && (event.by === VICTIM || phase === 'working') && event.topic !== 'other',
+    );
   return areIndependent ? sent.filter(({ node }) => node === sent[0]?.node) : sent;
 };
 

@@ -16,7 +16,7 @@ import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
 import { TrialQueue } from './trial-queue.ts';
-import { learningTrials, phasesOn, storyOfTrials } from './trial-story.ts';
+import { hitsServers, learningTrials, phasesOn, storyOfTrials } from './trial-story.ts';
 
 export type SweepStage = 'single' | 'further';
 
@@ -165,9 +165,18 @@ export class Sweep {
   }
 
   #run(trials: readonly PlannedTrial[], more: { name?: string; onStep?: (step: string) => void } = {}): Promise<RunResult | undefined> {
-    const { runner, seed, signal } = this.#options;
+    const { runner, seed, signal, ground } = this.#options;
+    const topology = trials.some(hitsServers) ? ground.topology : ground.tapTopology;
     this.#runs += 1;
-    return runner.run({ name: 'sweep', ...more, story: this.#storyOf(trials), seed: `${seed}-s${this.#runs}`, signal, mayBePartial: true });
+    return runner.run({
+      name: 'sweep',
+      ...more,
+      topology,
+      story: this.#storyOf(trials),
+      seed: `${seed}-s${this.#runs}`,
+      signal,
+      mayBePartial: true,
+    });
   }
 
   #isDone({ name }: PlannedTrial): boolean {

@@ -11,6 +11,8 @@ import type { Watch } from '../watch.ts';
 type Activity = 'idle' | 'asking' | 'inside' | 'busy';
 
 export class Cast {
+  /** The contender that has entered last. */
+  lastHolder: string | undefined;
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
   readonly #signal: AbortSignal;
@@ -42,7 +44,8 @@ export class Cast {
         return;
       case 'enter':
         this.#activities.set(writer, 'inside');
-        this.#count('enters', processOf(writer));
+        this.lastHolder = processOf(writer);
+        this.#count('enters', this.lastHolder);
         if (this.#wishes.has(writer)) this.#grantWish(writer);
         return;
       case 'exit':

@@ -21,6 +21,8 @@ const FOLLOWER = 'c3';
 export interface Moves {
   /** Brings all contenders to the moment before the phase. */
   prepare(trial: Trial): Promise<void>;
+  /** The contender whose request takes the fault. */
+  victim(): string;
   /** Begins the phase. Resolves when it is over, or has shown all of its requests. */
   play(trial: Trial): Promise<void>;
   /** Resolves when the fault is to end. */
@@ -113,6 +115,7 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
       await cast.until(() => cast.is(VICTIM, 'idle'), stay(MOMENT));
     },
 
+    victim: () => VICTIM,
     aftermath: (trial) => aftermath.run(rivalOf(trial)),
   };
 };
@@ -123,12 +126,17 @@ export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: Stage):
     const wanted = cast.count('enters', name) + count;
     return cast.until(() => cast.count('enters', name) >= wanted, limit);
   };
+  let victim = VICTIM;
   return {
-    prepare: async () => {},
-    play: async () => void (await holds(3, aftermath.patience, VICTIM)),
+    // One copy may keep the lock to itself for long, and only a holder sends every kind of request.
+    async prepare() {
+      victim = cast.lastHolder ?? VICTIM;
+    },
+    victim: () => victim,
+    play: async () => void (await holds(3, aftermath.patience, victim)),
     async duringFault({ lasts = 'moment' }) {
       // What was delayed meets the next hold of the same process.
-      if (lasts === 'moment') await holds(1, Math.min(ttl / 2, 3 * MOMENT), VICTIM);
+      if (lasts === 'moment') await holds(1, Math.min(ttl / 2, 3 * MOMENT), victim);
       else await pause(typeof lasts === 'number' ? lasts : 1.2 * ttl, signal);
     },
     afterFault: async () => {},

@@ -2,7 +2,7 @@
 import { within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TapControl, Trap, TrapSpec } from '../../../model/trap.ts';
-import { type Trial, VICTIM } from '../../../model/trial.ts';
+import type { Trial } from '../../../model/trial.ts';
 import { heldFor, type SprungTrap } from '../../faults/at-request.ts';
 
 /** Requests to independent servers that are sent together arrive within this time. */
@@ -30,11 +30,15 @@ export class Traps implements AsyncDisposable {
     });
   }
 
-  static async set(tap: TapControl, { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial): Promise<Traps> {
+  static async set(
+    tap: TapControl,
+    contender: string,
+    { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial,
+  ): Promise<Traps> {
     const isOfTap = typeof fault === 'string';
     const scope = isOfTap && lasts !== 'moment' ? 'contender' : 'connection';
     const spec = {
-      contender: VICTIM,
+      contender,
       topics: heartbeat ? ['heartbeat'] : ['lock', 'burst'],
       ...(shape !== undefined && { shape }),
       count,

@@ -77,11 +77,12 @@ export class Trials {
     const { log, tap } = this.#options;
     const { phase, fault, request, shape } = trial;
     await this.#moves.prepare(trial);
-    await using traps = fault !== undefined && (request ?? shape) !== undefined ? await Traps.set(tap, trial) : undefined;
-    log.milestone(step, 'entered-phase', `${VICTIM} is ${phase}`);
+    await using traps =
+      fault !== undefined && (request ?? shape) !== undefined ? await Traps.set(tap, this.#moves.victim(), trial) : undefined;
+    log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
     if (fault === undefined) {
       await this.#moves.play(trial);
-      log.milestone(step, 'left-phase', `${VICTIM} was ${phase}`);
+      log.milestone(step, 'left-phase', `${this.#moves.victim()} was ${phase}`);
       return 'done';
     }
     // The phase may outlast the trial. It fails only with the run's signal, and so does the next move.
@@ -100,7 +101,7 @@ export class Trials {
     await this.#moves.duringFault(trial);
     if (cancels) await traps?.[Symbol.asyncDispose]();
     const next = trial.next && { phase, fault: trial.next, ...(trial.nodes && { nodes: trial.nodes }) };
-    await using nextTraps = next && (await Traps.set(tap, next));
+    await using nextTraps = next && (await Traps.set(tap, this.#moves.victim(), next));
     if (!(await this.#options.heal(step))) return 'unproved';
     if (next && nextTraps) await this.#tryNext(`${step}-next`, next, next.fault, nextTraps);
     await this.#moves.afterFault(trial);
@@ -125,12 +126,13 @@ export class Trials {
 
   #inject(step: string, { nodes }: Trial, fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[], traps?: Traps): Promise<boolean> {
     const { begin, inject } = this.#options;
-    if (typeof fault !== 'string') return inject(step, checkFault(fault));
+    const victim = this.#moves.victim();
+    if (typeof fault !== 'string') return inject(step, checkFault(fault['contender'] === VICTIM ? { ...fault, contender: victim } : fault));
     const scope = traps?.scope ?? 'connection';
     const hit = scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
     return inject(step, {
       kind: kindOfRequestFault(fault),
-      aim: async () => aimAtRequests(fault, sprung, { contender: VICTIM, scope, nodes: hit }),
+      aim: async () => aimAtRequests(fault, sprung, { contender: victim, scope, nodes: hit }),
     });
   }
 }
