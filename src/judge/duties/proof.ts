@@ -1,6 +1,7 @@
 /** Makes the finding of a broken duty, with the lines that prove it. */
 import { type BreachName, classOf, type ProofLine } from '../../model/duty.ts';
 import type { CheckName } from '../../model/expectation.ts';
+import { processOf } from '../../model/life.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
@@ -74,7 +75,7 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
   const times = lines.map(({ at }) => at);
   const [from, to] = [Math.min(...times), Math.max(...times)];
   const faults = evidence
-    .faultsOn(contenders[0], faultsSince ?? from, to)
+    .faultsOn(processOf(contenders[0]), faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
     .map(({ injectAt, injectLine, words }): ProofLine => ({ at: injectAt, line: injectLine, actor: 'test', text: words }));
   const proof = [...new Map([...faults, ...lines].map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);

@@ -16,6 +16,7 @@ export class Cast {
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
   readonly #signal: AbortSignal;
+  #waits = new AbortController();
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #wishes = new Map<string, 'once' | 'until-inside'>();
@@ -131,9 +132,16 @@ export class Cast {
     return this.until(() => this.is(name, 'inside'), limit);
   }
 
+  /** Rejects the waits that are under way. */
+  endWaits(): void {
+    this.#waits.abort();
+    this.#waits = new AbortController();
+  }
+
   /** @returns whether the condition has come true within the limit */
   async until(condition: () => boolean, limit: Millis): Promise<boolean> {
+    const signal = AbortSignal.any([this.#signal, this.#waits.signal]);
     this.#watch.mark();
-    return condition() || (await unlessLate(this.#watch.next(condition, limit, this.#signal), undefined, this.#signal)) !== undefined;
+    return condition() || (await unlessLate(this.#watch.next(condition, limit, signal), undefined, this.#signal)) !== undefined;
   }
 }

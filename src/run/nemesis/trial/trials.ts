@@ -76,6 +76,7 @@ export class Trials {
   async #try(step: string, trial: Trial): Promise<Outcome> {
     const { log, tap } = this.#options;
     const { phase, fault, request, shape } = trial;
+    using _ = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
     await using traps =
       fault !== undefined && (request ?? shape) !== undefined ? await Traps.set(tap, this.#moves.victim(), trial) : undefined;
@@ -85,7 +86,7 @@ export class Trials {
       log.milestone(step, 'left-phase', `${this.#moves.victim()} was ${phase}`);
       return 'done';
     }
-    // The phase may outlast the trial. It fails only with the run's signal, and so does the next move.
+    // The end of the trial may cut the phase short.
     const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
     const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
     if (traps && !fits(fault, sprung)) return 'absent';
