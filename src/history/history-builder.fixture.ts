@@ -15,6 +15,7 @@ interface HistoryBuilderOptions {
   readonly faultsMeetLiveLock?: boolean;
   readonly work?: true;
   readonly lockPer?: Begin['lockPer'];
+  readonly witness?: Begin['witness'];
   readonly unwatched?: true;
   readonly allGaps?: true;
   readonly longWork?: true;
@@ -39,6 +40,7 @@ export class HistoryBuilder {
     nodes = ['redis-1'],
     work,
     lockPer,
+    witness,
     unwatched,
     allGaps,
     longWork,
@@ -59,6 +61,7 @@ export class HistoryBuilder {
       contenders: ['c1', 'c2', 'c3'],
       ...(work && { work }),
       ...(lockPer && { lockPer }),
+      ...(witness && { witness }),
       ...(unwatched && { unwatched }),
       ...(allGaps && { allGaps }),
       ...(longWork && { longWork }),

@@ -70,12 +70,15 @@ export class KeyLeases {
     this.#live.set(`${node} ${key}`, lease);
     this.#latest.set(`${copy} ${key}`, lease);
     const hold = holds.findLast(({ contender, enterAt }) => processOf(contender) === copy && at - enterAt < CHANGE_DELAY);
-    if (hold && !lease.isTaken && (this.of(hold)?.end ?? 0) <= hold.enterAt) this.#bind(hold, lease);
+    const bound = hold && this.of(hold);
+    if (hold && !lease.isTaken && (!bound || Math.min(bound.end, bound.removal?.at ?? bound.end) <= hold.enterAt)) this.#bind(hold, lease);
   }
 
   opened(hold: Hold): void {
     const lease = this.latest(processOf(hold.contender), hold.key);
-    if (lease && !lease.isTaken && lease.removal?.by !== lease.copy) this.#bind(hold, lease);
+    if (!lease || lease.isTaken) return;
+    // A lease that its copy has released is this hold's only if it was granted just now.
+    if (lease.removal?.by !== lease.copy || hold.enterAt - lease.grantedAt < CHANGE_DELAY) this.#bind(hold, lease);
   }
 
   #bind(hold: Hold, lease: KeyLease): void {

@@ -1,7 +1,11 @@
 /** A service: a program that is tested as it is. It takes its locks by itself, and neither takes orders nor writes the events file. */
+import type { Millis } from './time.ts';
 
 /** Stands for a free port of each copy, in the command, in `--load` and in the values of `--env`. */
 export const LISTEN = '{listen}';
+
+/** How long a copy may take until it listens, or asks for its lock. */
+export const SERVICE_START_LIMIT: Millis = 120_000;
 
 /** What the user says about a service. */
 export interface ServiceOptions {
@@ -30,8 +34,6 @@ export interface ServiceLocks {
   readonly pattern: string;
   /** The shapes of the requests with which a release begins or ends. Empty if no such request names its key. */
   readonly releases: readonly string[];
-  /** A key that the service takes again and again. Scenarios are about this key. Absent if keys seldom repeat. */
-  readonly busiestKey?: string;
 }
 
 export interface ServiceLog {
@@ -40,12 +42,16 @@ export interface ServiceLog {
   /** What the key on Redis has before and after the name in a message. */
   readonly prefix: string;
   readonly suffix: string;
+  /** Its holds end long after their release. */
+  readonly outlastsRelease?: true;
 }
 
 /** What the preflight has found out about a service. */
 export interface ServiceTraits {
   /** It takes its lock without `--load`. */
   readonly hasOwnWork: boolean;
+  /** A key that it takes again and again. Scenarios are about this key. Absent if keys seldom repeat, or the test cannot hold its copies back. */
+  readonly busiestKey?: string;
   /** Absent on other servers than Redis. */
   readonly locks?: ServiceLocks;
   /** Absent if the requests are the only witness. */
@@ -55,7 +61,7 @@ export interface ServiceTraits {
 export const witnessOf = ({ log }: ServiceTraits): Witness => (log ? 'log' : 'requests');
 
 /** Whether the test can decide which copy asks for one key when, and keep its holder inside. */
-export const isSteered = (service: ServiceTraits | undefined): boolean => service?.locks?.busiestKey !== undefined;
+export const isSteered = (service: ServiceTraits | undefined): boolean => service?.busiestKey !== undefined;
 
 export const matchesPattern = (pattern: string, key: string): boolean => {
   const [prefix = '', suffix] = pattern.split('*');

@@ -64,9 +64,29 @@ const installClients = async (): Promise<void> => {
   if (!result.ok) say(`The clients of other servers cannot be installed: ${lastLineOf(result)}`);
 };
 
+const PIP = 'pip install --quiet --target lib --requirement requirements.txt';
+
+/** The samples in tests/services: what each needs, and the command that makes it. */
+const SERVICES: Readonly<Record<string, readonly [result: string, command: string]>> = {
+  fastapi: ['lib', PIP],
+  celery: ['lib', PIP],
+  postgres: ['lib', PIP],
+  express: ['node_modules', 'npm install --no-package-lock --no-audit --no-fund'],
+  go: ['shop', 'go build -o shop .'],
+  spring: ['target/dependency', 'mvn -q compile dependency:copy-dependencies'],
+};
+
+const buildService = async (name: string, [made, command]: readonly [string, string]): Promise<void> => {
+  const folder = `tests/services/${name}`;
+  if (existsSync(`${folder}/${made}`)) return;
+  const result = await runCommand(['sh', '-c', `cd ${folder} && ${command}`], QUICK_BUILD);
+  if (!result.ok) say(`The service ${name} cannot be built: ${lastLineOf(result)}`);
+};
+
 const INSTALLS: Readonly<Record<string, () => Promise<void>>> = {
   'tests/libraries/': installLibraries,
   'tests/other-servers/': installClients,
+  ...Object.fromEntries(Object.entries(SERVICES).map(([name, needs]) => [`tests/services/${name}/`, () => buildService(name, needs)])),
 };
 
 /** Folders of `INSTALLS`, and starters. A file that does not name its starters needs them all. */

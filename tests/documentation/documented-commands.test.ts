@@ -39,7 +39,7 @@ const before = { folder: process.cwd(), title: process.title, exitCode: process.
 beforeAll(async () => {
   await once(stranger.listen(0, '127.0.0.1'), 'listening');
   for (const name of ['programs', 'parts', '.redlock-chaos', 'node_modules']) mkdirSync(place(name));
-  for (const name of ['python', 'node']) writeFileSync(place('programs', name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  for (const name of ['python', 'node', 'uvicorn']) writeFileSync(place('programs', name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
   symlinkSync(join(ROOT, 'node_modules', 'tsx'), place('node_modules', 'tsx')); // contenders run from source here
   cpSync(RECORDED, place('.redlock-chaos', 'failover'), { recursive: true });
   const run = { scenario: 'failover', lock: 'sentinel', shard: 1 };

@@ -1,5 +1,6 @@
 /** Finds the precaution that would have prevented an overlap in which the lock broke no duty. */
 
+import type { Hold } from '../../history/holds.ts';
 import type { PrecautionName } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -10,6 +11,8 @@ import type { Facts } from './facts.ts';
 export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): PrecautionName | undefined => {
   const { cause, overlap } = finding;
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
+  const isLateEntry = (hold: Hold): boolean => (facts.run.leases.of(hold)?.end ?? Number.POSITIVE_INFINITY) <= hold.enterAt;
+  if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) return 'no-validity-check';
   if (cause.kind === 'self-driven' && finding.class === 'overrun') return afterLapse(finding, overlap.later.enterAt, facts);
   if (cause.kind !== 'overrun') return undefined;
   const { hold, grant } = cause.earlier;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { pause } from '../../model/deadline.ts';
-import { LISTEN } from '../../model/service.ts';
+import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from './driver.ts';
 
@@ -88,7 +88,11 @@ export class ServiceProcess implements AsyncDisposable {
   async listening(signal: AbortSignal): Promise<void> {
     const port = this.#port;
     if (port === undefined || this.#options.load === undefined) return;
-    while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) await pause(LISTEN_INTERVAL, signal);
+    const limit = AbortSignal.timeout(SERVICE_START_LIMIT);
+    while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) {
+      if (limit.aborted) this.#throwEnded(`it did not listen on ${LISTEN}, port ${port}, within ${SERVICE_START_LIMIT / 1_000} s`);
+      await pause(LISTEN_INTERVAL, signal);
+    }
   }
 
   /** Runs `--load` once. @returns its exit code and its last line, in words */

@@ -1,6 +1,8 @@
 /** The groups of a scorecard, as data: every report shows the same groups in the same order. */
+
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
+import { duration } from '../../model/phrases.ts';
 import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import type { Colour, VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { ScoredRun } from './scored-run.ts';
@@ -59,6 +61,16 @@ const fencingAdvice = (runs: readonly ScoredRun[]): string | undefined => {
   if (unsafe.length === 0) return undefined;
   const alternative = unsafe.some(isConsensus) || unsafe.every(isOverrun) ? '' : ', or a lock on a consensus system';
   return `Where no lock of this kind is safe, use a fencing token that the resource checks${alternative}.`;
+};
+
+/** How near the holds of a service came to the end of their lease, in runs without faults. */
+const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
+  const figures = runs.flatMap(({ result: { checks } }) => {
+    const { longestHoldMillis: hold, leaseMillis: lease } = checks.find(({ name }) => name === 'coverage')?.values ?? {};
+    return typeof hold === 'number' && typeof lease === 'number' ? [{ hold, lease }] : [];
+  });
+  const [longest] = figures.toSorted((one, other) => other.hold / other.lease - one.hold / one.lease);
+  return longest && `Without faults, the longest hold took ${duration(longest.hold)} of its lease of ${duration(longest.lease)}.`;
 };
 
 /** In the order of a report. A run belongs to the first group that fits, and the last one takes the rest. */
@@ -133,5 +145,5 @@ export const GROUPS: readonly GroupDefinition[] = [
     fits: ({ result }) => result.verdict === 'unavailable',
   },
   { name: 'data-safe', title: () => 'Data safe', label: 'data safe', colour: 'green', needsAction: false, fits: passedAs('DATA SAFE') },
-  { name: 'safe', title: () => 'Safe', label: 'safe', colour: 'green', needsAction: false, fits: () => true },
+  { name: 'safe', title: () => 'Safe', label: 'safe', colour: 'green', needsAction: false, advice: longestHoldOf, fits: () => true },
 ];

@@ -25,8 +25,9 @@ const texts = z.array(z.string());
 const serviceOptions = z.object({ load: z.string(), key: z.string(), enter: texts, exit: texts }).partial();
 const service = z.object({
   hasOwnWork: z.boolean(),
-  locks: z.object({ pattern: z.string(), releases: texts, busiestKey: z.string().optional() }).optional(),
-  log: z.object({ sample: texts, prefix: z.string(), suffix: z.string() }).optional(),
+  busiestKey: z.string().optional(),
+  locks: z.object({ pattern: z.string(), releases: texts }).optional(),
+  log: z.object({ sample: texts, prefix: z.string(), suffix: z.string(), outlastsRelease: z.literal(true).optional() }).optional(),
 });
 const source = z.union([
   z.object({ kind: z.literal('program'), command: z.array(z.string()).min(1), service: serviceOptions.optional() }),

@@ -150,7 +150,8 @@ export class Nemesis {
     this.#companions.see(event);
     this.#lateFaults.see(event);
     this.#trials?.see(event);
-    if (event.type === 'enter') this.#enters += 1;
+    // A service does not enter before its reply has come, so its key counts too.
+    if (event.type === 'enter' || (this.#options.begin.witness && event.type === 'change' && event.what === 'created')) this.#enters += 1;
     const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
     if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) this.#earlyExits.push(event);
     // A program may end when its lock refuses it.

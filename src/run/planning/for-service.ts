@@ -56,8 +56,10 @@ export const unfitForService = (story: Story, { traits }: CustomLock): string | 
 };
 
 /** The objection to a story for a service that is steered. */
-export const unfitForSteering = (story: Story, { hasOwnWork }: ServiceTraits): string | undefined => {
+export const unfitForSteering = (story: Story, { hasOwnWork, locks }: ServiceTraits): string | undefined => {
   const { steps, workload } = story;
+  if (!locks && steps.some(({ when, losesKey }) => when.on === 'key' || losesKey))
+    return 'must watch the key of the lock, and only the log of this service names it';
   const stopsLater = (step: Step, index: number): boolean =>
     (step.when.on === 'gate' || 'keep' in step) && (index > 0 || step.when.on !== 'gate' || keptBy(step).length === workload.contenders);
   return hasOwnWork && steps.some(stopsLater) ? 'needs copies that fall idle, and this service has work of its own' : undefined;

@@ -117,7 +117,9 @@ const observeByLog = async (context: ServiceContext, { log, loadedAt, linesBefor
       hint: 'Let it write each line at once, with a time in milliseconds.',
     });
   const hasOwnWork = loadedAt === undefined || log.firstLine < linesBeforeLoad;
-  const service: ServiceTraits = { hasOwnWork, log: { sample: log.sample, prefix: '', suffix: '' } };
+  const [busiestKey] = log.holds;
+  const canBeSteered = !hasOwnWork && busiestKey !== undefined && log.holds.every((key) => key === busiestKey);
+  const service: ServiceTraits = { hasOwnWork, ...(canBeSteered && { busiestKey }), log: { sample: log.sample, prefix: '', suffix: '' } };
   const since = bed.now;
   using _ = await openWitness({ service, options, history: bed.history, copies: [FIRST_COPY], logs: bed.folder, quorum: 1 });
   const enter = await bed.next('its next hold', ({ type, at }) => type === 'enter' && at > since, LIMITS.other);

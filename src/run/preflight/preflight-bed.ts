@@ -8,7 +8,7 @@ import { pause } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
-import { serviceOutputOf } from '../../model/service.ts';
+import { LISTEN, serviceOutputOf } from '../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
 import { CONFINED } from '../../servers/kinds/redis/confined.ts';
@@ -175,7 +175,8 @@ export class PreflightBed implements AsyncDisposable {
       const servers = cluster.serversFor(name);
       return { ...servers, nodes: servers.nodes.map((node) => ({ ...node, address: { ...node.address, ...CONFINED } })) };
     };
-    this.#doing('waiting for its first copy to start');
+    const isLoaded = source.kind === 'program' && source.service?.load?.includes(LISTEN);
+    this.#doing(`waiting for its first copy to ${isLoaded ? `listen on ${LISTEN}` : 'start'}`);
     await testbed.assign({
       seed: 'preflight',
       lock: '',

@@ -8,7 +8,9 @@ import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 
 type Request = EventOf<'request'>;
 
-const CONDITIONAL = /\bNX\b|SETNX|^script |^function |^EXEC/;
+const CONDITIONAL = /\bNX\b|SETNX/;
+/** These may have a condition. Queues keep their data with them too, but without a lease. */
+const COMPOUND = /^(?:script|function|EXEC)\b/;
 const MAY_REMOVE = /^(?:DEL|DELEX|UNLINK|script|function)\b/;
 /** The requests of one release, or of one grant, follow each other within this time. */
 const ONE_OPERATION: Nanos = nanos(50);
@@ -90,7 +92,8 @@ export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
   return uses;
 };
 
-export const looksLikeLock = ({ acquire, isOverwritten }: KeyUse): boolean => CONDITIONAL.test(acquire.shape) && !isOverwritten;
+export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
+  (CONDITIONAL.test(shape) || (COMPOUND.test(shape) && lease !== undefined)) && !isOverwritten;
 
 const partsOf = (key: string): string[] => key.split(/([:/{}|#.]|(?<=\D)[-_](?=\d))/);
 

@@ -27,8 +27,10 @@ export interface LogWitnessOptions {
 export class LogWitness implements Disposable {
   readonly #options: LogWitnessOptions;
   readonly #outputs: readonly { readonly copy: string; readonly tail: Tail; readonly read: MessageReader }[];
-  /** The log says when the work ends, before the release. Then work that outlasts its release shows. */
-  readonly #announcesExits: boolean;
+  /** The log says when the work ends, whenever the release is. Then work that outlasts its release shows. */
+  readonly #logsEndOfWork: boolean;
+  /** When each copy sent its last request. */
+  readonly #requestedAt = new Map<string, Nanos>();
 
   constructor(options: LogWitnessOptions) {
     const { copies, logs, log, reading } = options;
@@ -40,7 +42,7 @@ export class LogWitness implements Disposable {
     });
     const read = messageReader(reading);
     const exits = log.sample.flatMap((line) => read(line, 0) ?? []).filter(({ type }) => type !== 'enter');
-    this.#announcesExits = exits.every(({ type }) => type === 'releasing');
+    this.#logsEndOfWork = log.outlastsRelease ?? exits.every(({ type }) => type === 'releasing');
   }
 
   /** Reads new lines. */
@@ -67,13 +69,18 @@ export class LogWitness implements Disposable {
       // The service has not logged the end of this hold, for example after an exception.
       if (own) holds.abandon(own);
       holds.enter(copy, key, who, at);
-    } else if (own) holds.exit(own, at);
+    } else if (own) {
+      // Where requests name no key, the last one is taken for the release. Its reply, and so the message, may have been delayed.
+      const releasedAt = !locks && type === 'released' ? (this.#requestedAt.get(copy) ?? at) : at;
+      holds.exit(own, releasedAt > own.since ? Math.min(at, releasedAt) : at);
+    }
   }
 
   /** A message after the release may come after the next grant. Such a hold ends with its release. */
   requested(request: EventOf<'request'>): void {
     const { locks, holds } = this.#options;
-    if (this.#announcesExits || !locks?.releases.includes(request.shape)) return;
+    if (request.topic !== 'heartbeat') this.#requestedAt.set(request.by, request.at);
+    if (this.#logsEndOfWork || !locks?.releases.includes(request.shape)) return;
     this.poll();
     for (const hold of holds.of(request.by)) if (isRelease(locks, request, hold.key)) holds.exit(hold, request.at);
   }

@@ -17,6 +17,8 @@ export interface TimedLine {
 export interface SeenLog {
   /** The name of the lock, for each hold whose start and end were logged. */
   readonly holds: readonly string[];
+  /** The median length of these holds. */
+  readonly usualHold: Millis;
   readonly sample: readonly string[];
   /** The index of the first line about a hold. */
   readonly firstLine: number;
@@ -29,7 +31,7 @@ const readAll = async (lines: readonly TimedLine[], sample: readonly string[], o
   const read = reading && messageReader(reading);
   return lines.flatMap(({ text, wall }, index) => {
     const message = read?.(text, wall);
-    return message ? [{ ...message, text, index }] : [];
+    return message ? [{ ...message, text, index, loggedAt: wall - (message.age ?? 0) }] : [];
   });
 };
 
@@ -41,13 +43,16 @@ export const seenLogOf = async (lines: readonly TimedLine[], options: ServiceOpt
   const messages = sample.length > 0 ? await readAll(lines, sample, options) : [];
   const [first] = messages;
   if (!first) return undefined;
-  const open = new Set<string>();
-  const holds: string[] = [];
-  for (const { type, who, key } of messages)
-    if (type === 'enter') open.add(`${who} ${key}`);
-    else if (open.delete(`${who} ${key}`)) holds.push(key);
+  const enteredAt = new Map<string, Millis>();
+  const holds: { readonly key: string; readonly length: Millis }[] = [];
+  for (const { type, who, key, loggedAt } of messages) {
+    const since = enteredAt.get(`${who} ${key}`);
+    if (type === 'enter') enteredAt.set(`${who} ${key}`, loggedAt);
+    else if (since !== undefined && enteredAt.delete(`${who} ${key}`)) holds.push({ key, length: loggedAt - since });
+  }
+  const usualHold = holds.toSorted((one, other) => one.length - other.length)[Math.floor(holds.length / 2)]?.length ?? 0;
   const isBuffered = 2 * messages.filter(({ age = 0 }) => age > PROMPT).length > messages.length;
   const hasTimes = messages.every(({ age }) => age !== undefined);
   const flaw = hasTimes ? (isBuffered ? 'its lines come late, as from a buffer' : undefined) : 'its lines have no time in milliseconds';
-  return { holds, sample, firstLine: first.index, flaw };
+  return { holds: holds.map(({ key }) => key), usualHold, sample, firstLine: first.index, flaw };
 };

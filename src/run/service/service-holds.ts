@@ -7,6 +7,7 @@ export interface ServiceHold {
   readonly key: string;
   /** Tells holds of one key in one copy apart: the thread that a log names. */
   readonly owner: string | undefined;
+  readonly since: Nanos;
   /** The lowest number that no other open hold of its copy had. The history calls the holder `c1/2`. */
   readonly lane: number;
 }
@@ -24,18 +25,17 @@ export class ServiceHolds {
     return [...(this.#open.get(copy) ?? [])];
   }
 
-  /** `at`: when it happened, if that was earlier than now. */
-  enter(copy: string, key: string, owner: string | undefined, at?: Nanos): void {
+  enter(copy: string, key: string, owner: string | undefined, at: Nanos): void {
     const holds = this.#open.get(copy) ?? new Set();
     this.#open.set(copy, holds);
     const lanes = new Set([...holds].map(({ lane }) => lane));
     let lane = 1;
     while (lanes.has(lane)) lane += 1;
-    holds.add({ copy, key, owner, lane });
+    holds.add({ copy, key, owner, since: at, lane });
     this.#workLog.record({ who: `${copy}/${lane}`, type: 'enter', key }, { at });
   }
 
-  exit(hold: ServiceHold, at?: Nanos): void {
+  exit(hold: ServiceHold, at: Nanos): void {
     this.#close(hold, { at });
   }
 

@@ -9,8 +9,8 @@ import { type Millis, type Nanos, nanos } from '../../model/time.ts';
 
 /** A line about a hold. */
 export interface LockMessage {
-  /** `releasing` is written before the release, and `released` may be written after it. */
-  readonly type: 'enter' | 'releasing' | 'released';
+  /** `releasing` is written before the release, and `released` after it. `finished` may be either. */
+  readonly type: 'enter' | 'releasing' | 'released' | 'finished';
   readonly key: string;
   readonly who: string;
   /** How long before it was read the line was logged. Undefined if it has no time, or only whole seconds. */
@@ -30,8 +30,8 @@ const ZONE_STEP: Millis = 15 * 60_000;
 const TYPES: Readonly<Record<string, LockMessage['type']>> = {
   enter: 'enter',
   releasing: 'releasing',
-  exit: 'released',
-  failed: 'released',
+  exit: 'finished',
+  failed: 'finished',
   left: 'released',
 };
 
@@ -73,7 +73,7 @@ export const messageReader = ({ wording, roles: [roles], precision, epoch }: Log
   };
   return (line, wall) => {
     const { type = '', key = '', who = '', time = '' } = eventOf(line) ?? {};
-    const meaning = TYPES[type];
+    const meaning = type === 'exit' && /releas|unlock/i.test(line) ? 'released' : TYPES[type];
     if (!meaning) return undefined;
     const loggedAt = hasTimes ? times.read(time)?.millis : undefined;
     return { type: meaning, key: key || UNNAMED_LOCK, who, age: loggedAt === undefined ? undefined : ageOf(loggedAt, wall) };

@@ -43,11 +43,10 @@ export const openServiceRun = async (
   const { service, jobDuration: usualHold = 0 } = customLock?.traits ?? {};
   if (!service || customLock?.source.kind !== 'program') return undefined;
   const { begin } = history;
-  const { locks, hasOwnWork } = service;
+  const { hasOwnWork } = service;
   const options = customLock.source.service ?? {};
   const witness = await openWitness({ service, options, history, copies: begin.contenders, logs, quorum: grantsNeeded(begin) });
-  const steering =
-    locks && isSteered(service) ? new Steering({ locks, usualHold, begin, history, witness, contenders, signal }) : undefined;
+  const steering = isSteered(service) ? new Steering({ service, usualHold, begin, history, witness, contenders, signal }) : undefined;
   const close = (): void => {
     steering?.[Symbol.dispose]();
     witness[Symbol.dispose]();

@@ -15,6 +15,9 @@ const [REPEAT_LIMIT, RARE_LIMIT] = [nanos(3_000), nanos(10_000)];
 /** A server reports the time that is left, a moment after the grant. */
 const LEASE_STEP: Millis = 50;
 
+/** A message that follows the release comes within this time. */
+const LOG_DELAY: Millis = 50;
+
 interface Sighting {
   readonly uses: readonly KeyUse[];
   readonly log: SeenLog | undefined;
@@ -63,7 +66,9 @@ const leaseOf = ({ uses }: LockKind): Pick<LockTraits, 'ownTtl'> => {
 
 const logOf = (kind: LockKind, log: SeenLog | undefined): ServiceLog | undefined => {
   const naming = log && log.flaw === undefined && log.holds.length > 0 ? namingOf(log, kind) : undefined;
-  return log && naming && { sample: log.sample, ...naming };
+  if (!log || !naming) return undefined;
+  const outlastsRelease = log.usualHold > usualHoldOf(kind.uses) + LOG_DELAY;
+  return { sample: log.sample, ...naming, ...(outlastsRelease && { outlastsRelease }) };
 };
 
 /** @throws UsageError if nothing can witness its holds */
@@ -94,13 +99,14 @@ export const serviceOnRedis = (name: string, kind: LockKind, { log: seenLog, loa
     extends: false,
     sameValue: false,
     fenced: false,
-    jobDuration: Math.max(1, usualHoldOf(uses)),
+    jobDuration: Math.max(1, usualHoldOf(uses), log?.outlastsRelease ? (seenLog?.usualHold ?? 0) : 0),
     ...leaseOf(kind),
     ...(uses.some(({ isRenewed }) => isRenewed) && { renews: true }),
     ...(isQueue && { isQueue }),
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
-      locks: { pattern, releases: showsReleases ? releases : [], ...(busiestKey !== undefined && { busiestKey }) },
+      locks: { pattern, releases: showsReleases ? releases : [] },
+      ...(busiestKey !== undefined && { busiestKey }),
       ...(log && { log }),
     },
   };
@@ -122,7 +128,7 @@ export const locksInWords = (name: string, { pattern, uses }: LockKind, traits: 
   return [
     `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each copy. ${witnessInWords(traits, sighting.log)}`,
     ...(others.length > 0 ? [`It also locks ${list(others)}. To test that instead, add --key '${others[0]}'.`] : []),
-    ...(service?.locks?.busiestKey === undefined && !isQueue
+    ...(service?.busiestKey === undefined && !isQueue
       ? ['Its keys seldom repeat, so copies may never compete. Add a --load that asks for the same key each time.']
       : []),
   ];

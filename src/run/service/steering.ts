@@ -9,7 +9,7 @@ import { RecentMap } from '../../history/recent-map.ts';
 import { pause, until, within } from '../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
-import { keysIn, matchesPattern, namesKey, type ServiceLocks } from '../../model/service.ts';
+import { keysIn, matchesPattern, namesKey, SERVICE_START_LIMIT, type ServiceTraits } from '../../model/service.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import type { TapControl, Trap } from '../../model/trap.ts';
 import type { ContenderControl, GateState } from '../faults/contender-control.ts';
@@ -18,16 +18,17 @@ import type { LiveHistory } from '../testbed/live-history.ts';
 import { isRelease } from './request-witness.ts';
 import type { ServiceWitness } from './witnesses.ts';
 
-const START_LIMIT: Millis = 60_000;
 const STOP_LIMIT: Millis = 1_000;
 /** A request that was sent before a stop is in the history after this time. */
 const IN_FLIGHT: Millis = 15;
 /** The share of a lease that a detained holder has left when its work is done. */
 const SPARE_LEASE = 0.1;
+/** The share of a session for which its owner may be silent, wherever it is between two heartbeats. */
+const SESSION_SHARE = 0.3;
 const REQUESTS_REMEMBERED = 1_000;
 
 export interface SteeringOptions {
-  readonly locks: ServiceLocks;
+  readonly service: ServiceTraits;
   readonly usualHold: Millis;
   readonly begin: Begin;
   readonly history: LiveHistory;
@@ -55,7 +56,7 @@ export class Steering implements Disposable {
 
   constructor(options: SteeringOptions) {
     this.#options = options;
-    this.key = options.locks.busiestKey ?? '';
+    this.key = options.service.busiestKey ?? '';
     this.#leases = new KeyLeases(options.begin);
     options.history.watch.onEvent((event) => this.#see(event));
   }
@@ -68,10 +69,10 @@ export class Steering implements Disposable {
 
   /** Resolves when every copy has asked for a lock. @returns the key that the first copy asks for */
   async firstRequests(): Promise<string | undefined> {
-    const { locks, signal } = this.#options;
-    const sprung = [...this.#traps].map(([copy, trap]) => within(START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal));
+    const { service, signal } = this.#options;
+    const sprung = [...this.#traps].map(([copy, trap]) => within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal));
     const [first] = await Promise.all(sprung);
-    return keysIn(first?.text ?? '').find((word) => !word.endsWith('…') && matchesPattern(locks.pattern, word));
+    return keysIn(first?.text ?? '').find((word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word));
   }
 
   async #lift(copies: readonly string[]): Promise<void> {
@@ -148,10 +149,14 @@ export class Steering implements Disposable {
   #conversed(event: EventOf<'request' | 'reply'>): void {
     const { key } = this;
     if (event.type === 'request') {
+      const { locks } = this.#options.service;
+      const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
+      // A rival's threads may all wait for other keys of the detained copy.
+      const heldKeys = [...this.#detained.keys()].flatMap((copy) => this.#options.witness.holds.of(copy).map((hold) => hold.key));
+      // On other servers than Redis, `--load` causes every request, and it asks for this key.
+      const isAboutKey = locks ? [key, ...heldKeys].some((one) => namesKey(event.text, one)) : event.topic !== 'heartbeat';
       // A holder's other threads may ask too, and its lock may renew.
-      if (this.#shown.has(event.by) && !isRelease(this.#options.locks, event, key)) return;
-      if (!namesKey(event.text, key)) return;
-      const f = isRelease(this.#options.locks, event, key) ? 'release' : 'acquire';
+      if (!isAboutKey || (f === 'acquire' && this.#shown.has(event.by))) return;
       this.#requests.set(event.id, f);
       this.#showAs(event.by, { type: 'invoke', op: event.id, f, key });
       return;
@@ -201,6 +206,7 @@ export class Steering implements Disposable {
   /** How long the copy may stand still, and yet finish all its holds within their leases. */
   #timeLeft(copy: string): Millis {
     const { witness, history, usualHold, begin } = this.#options;
+    if (begin.session !== undefined) return SESSION_SHARE * begin.session;
     const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
     const now = history.clock.now();
     const leases = witness.holds.of(copy).flatMap(({ key }) => this.#leases.latest(copy, key) ?? []);

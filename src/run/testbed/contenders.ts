@@ -1,4 +1,5 @@
 /** The contenders of a run: starts, gates and stops them, and records their deaths. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryWriter } from '../../history/writer.ts';
@@ -9,6 +10,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import { incarnationName, processOf } from '../../model/life.ts';
 import { askersOf } from '../../model/scenario.ts';
+import { SERVICE_START_LIMIT } from '../../model/service.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { connectionsOfGroups } from '../../servers/runtime/connections.ts';
 import { createControls, setProcessControl } from '../../servers/runtime/preload.ts';
@@ -140,7 +142,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       member.tell(assignment);
       await within(LONGEST_TURN, what, member.ready, signal).catch(() => {});
     }
-    await within(READY_LIMIT, what, member.ready, signal);
+    const { source } = assignment.customLock ?? {};
+    await within(READY_LIMIT + (source?.kind === 'program' && source.service ? SERVICE_START_LIMIT : 0), what, member.ready, signal);
   }
 
   /** Lets the contenders begin their first attempts. */

@@ -21,14 +21,14 @@ def ship(order_id):
     log.info("acquired lock %s", key)
     try:
         time.sleep(0.2)
-        client.set(f"cache:order:{order_id}", "shipped", ex=60)
-        client.incr("shipments")
     finally:
         log.info("releasing lock %s", key)
         if os.environ.get("MISTAKE"):
             client.delete(key)
         else:
             lock.release()
+    client.set(f"cache:order:{order_id}", "shipped", ex=60)
+    client.incr("shipments")
 
 
 def reconcile():

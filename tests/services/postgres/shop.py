@@ -1,4 +1,4 @@
-"""A Flask shop with PostgreSQL's advisory locks. With MISTAKE=1 it takes a lock of the transaction, and autocommit ends that at once."""
+"""A Flask shop with PostgreSQL's advisory locks. With MISTAKE=1 it derives the lock's number from hash(), which differs in each process."""
 import logging
 import os
 import time
@@ -13,8 +13,8 @@ app = Flask(__name__)
 @app.post("/orders/<int:order_id>/ship")
 def ship(order_id):
     with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
-        function = "pg_advisory_xact_lock" if os.environ.get("MISTAKE") else "pg_advisory_lock"
-        connection.execute(f"select {function}(%s)", [order_id])
+        number = hash(f"order:{order_id}") if os.environ.get("MISTAKE") else order_id
+        connection.execute("select pg_advisory_lock(%s)", [number])
         app.logger.info("acquired lock order:%s", order_id)
         time.sleep(0.4)
         app.logger.info("releasing lock order:%s", order_id)

@@ -17,6 +17,8 @@ interface Situation {
   readonly hasEnoughServers: boolean;
   /** Contenders whose programs have not been started. */
   readonly unstarted: ReadonlySet<string>;
+  /** Only a rival can show that a lock was lost, as for a service. */
+  readonly needsRival: boolean;
   /** The locks have a lease, and the history does not show their keys. */
   readonly isUnwatched: boolean;
 }
@@ -28,6 +30,7 @@ export class FaultOnWork {
   readonly #silences: boolean;
   /** A queue may hand out a job that lost its lock only at its next check. Without the keys, such a loss stays unnoticed. */
   readonly #mayLoseUnseen: boolean;
+  readonly #needsRival: boolean;
   /** The contenders whose own links the fault hit, until one of their programs has started. */
   #unstarted: readonly string[];
   /** The contenders that the fault hit, until one of them is known to have been at work. */
@@ -39,12 +42,14 @@ export class FaultOnWork {
   readonly #leftKeys = new Set<string>();
   #isTested: boolean;
 
-  constructor(fault: FaultSpan, { isOutage, hasEnoughServers, unstarted, isUnwatched }: Situation) {
+  constructor(fault: FaultSpan, { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation) {
     this.#isTested = isOutage;
     this.fault = fault;
     const { movesNodeClock, silencesNode, losesKeys } = effectsOf(fault.kind);
     this.#hitsOnce = movesNodeClock === true || (silencesNode !== undefined && !hasEnoughServers);
-    this.#mayLoseUnseen = isUnwatched && this.#hitsOnce && (movesNodeClock ?? losesKeys) === true;
+    const mayLoseKeys = this.#hitsOnce && (movesNodeClock ?? losesKeys) === true;
+    this.#mayLoseUnseen = isUnwatched && mayLoseKeys;
+    this.#needsRival = needsRival && mayLoseKeys;
     this.#silences = silencesNode !== undefined;
     const owners = ownersOfLinks(fault);
     this.#unstarted = owners.every((owner) => unstarted.has(owner)) ? owners : [];
@@ -89,7 +94,7 @@ export class FaultOnWork {
     if (hold.end !== 'exit') return;
     this.#hitJobs.add(hold.contender);
     if (hold.endAt > provedAt && (hasEnoughServers || !this.#silences)) this.#leftKeys.add(hold.key);
-    this.#isTested ||= this.#newWork.wasTakenDuring(hold);
+    this.#isTested ||= !this.#needsRival && this.#newWork.wasTakenDuring(hold);
   }
 
   /** In words; undefined if the fault has tested the lock. An unproved fault is reported elsewhere. */
@@ -100,6 +105,8 @@ export class FaultOnWork {
     if (this.#mayLoseUnseen)
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
     if (this.#isTested || !Number.isFinite(provedAt)) return undefined;
+    if (this.#needsRival)
+      return `After "${words}" no other copy asked for a key that was held, so nothing shows whether its holder kept it.`;
     return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short?`;
   }
 }

@@ -76,11 +76,12 @@ export class ServiceKeys {
 
   get values(): Readonly<Record<string, number>> {
     // In a run with faults, the test makes holds longer.
-    const isMeasured = this.#longest > 0 && this.#run.faults.all.length === 0;
+    const { ttl } = this.#run.begin;
+    const isMeasured = ttl !== undefined && this.#longest > 0 && this.#run.faults.all.length === 0;
     return {
       keys: this.#keyCount,
       contendedKeys: this.#contendedKeys,
-      ...(isMeasured && { longestHoldMillis: Math.round(millis(this.#longest)) }),
+      ...(isMeasured && { longestHoldMillis: Math.round(millis(this.#longest)), leaseMillis: ttl }),
     };
   }
 

@@ -78,7 +78,8 @@ export class WorkCoverage implements Checker {
   #opened(hold: Hold): void {
     this.#serviceKeys?.opened(hold);
     this.#contractUse.opened(hold);
-    const isNew = !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
+    // Where copies choose their keys, new work is no evidence, and no key needs to be remembered.
+    const isNew = this.#run.begin.lockPer !== 'key' && !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
     if (isNew) {
       this.#keys.add(hold.key);
       this.#newWork.taken(hold);
@@ -105,6 +106,7 @@ export class WorkCoverage implements Checker {
     this.#faults.push(
       new FaultOnWork(fault, {
         isOutage: begin.expectation.kind === 'unavailable',
+        needsRival: begin.witness !== undefined && begin.lockPer === 'key',
         hasEnoughServers: servers.enough,
         unstarted: this.#unstarted,
         isUnwatched,

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { RequestWitness } from './request-witness.ts';
+import { ServiceHolds } from './service-holds.ts';
+import { TapLines } from './tap-lines.fixture.ts';
+
+const KEY = 'order:7';
+
+const holdsIn = ({ events }: TapLines, quorum = 1): string[] => {
+  const written: string[] = [];
+  const holds = new ServiceHolds({ record: ({ who, type }, { left } = {}) => written.push(`${who} ${left ? 'left' : type}`) > 0 });
+  const witness = new RequestWitness({ pattern: 'order:*', releases: ['script abc123'] }, quorum, holds);
+  for (const event of events) witness.see(event);
+  return written;
+};
+
+it('ends a hold with its release request, also after its key has expired', () => {
+  const lines = new TapLines().takes('c1', KEY).wait(1_000).expires(KEY).takes('c2', KEY).sends('c1', 'script abc123', KEY);
+  expect(holdsIn(lines)).toEqual(['c1/1 enter', 'c2/1 enter', 'c1/1 exit']);
+});
+
+it('sees no hold before the reply, nor after a reply that comes too late', () => {
+  const lines = new TapLines().sends('c1', 'SET NX', KEY, { what: 'created', ttl: 1_000 });
+  expect(holdsIn(lines)).toEqual([]);
+  expect(holdsIn(lines.wait(1_100).answers('c1'))).toEqual([]);
+});
+
+it('ends a hold whose grant is reported after its release', () => {
+  const lines = new TapLines().calls('c1', 'SET NX', KEY).calls('c1', 'script abc123', KEY);
+  lines.line({ type: 'change', node: 'redis-1', key: KEY, what: 'created', by: 'c1', request: 1 });
+  expect(holdsIn(lines)).toEqual(['c1/1 enter', 'c1/1 exit']);
+});
+
+it('does not take the clean-up of a failed attempt for a release that was lost with its connection', () => {
+  const lines = new TapLines().takes('c1', KEY).line({ type: 'connection', by: 'c1', node: 'redis-1', connection: 1, state: 'closed' });
+  lines.wait(500).takes('c2', KEY).calls('c1', 'SET NX', KEY).calls('c1', 'script abc123', KEY);
+  expect(holdsIn(lines)).toEqual(['c1/1 enter', 'c2/1 enter', 'c1/1 left']);
+});
+
+it('needs the grants of a majority', () => {
+  expect(holdsIn(new TapLines().takes('c1', KEY), 2)).toEqual([]);
+  expect(holdsIn(new TapLines().takes('c1', KEY).takes('c1', KEY).takes('c1', KEY), 2)).toEqual(['c1/1 enter']);
+});
