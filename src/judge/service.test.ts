@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder } from '../history/history-builder.fixture.ts';
+import { holds } from '../model/expectation.ts';
 import type { Witness } from '../model/service.ts';
 import { type Nanos, nanos } from '../model/time.ts';
 import { checkHistory } from './check-history.ts';
@@ -12,7 +13,14 @@ class ServiceHistory extends HistoryBuilder {
   #requests = 0;
 
   constructor(witness: Witness, faultsMeetLiveLock = false) {
-    super({ work: true, lockPer: 'key', witness, topology: 'single', faultsMeetLiveLock });
+    super({
+      work: true,
+      lockPer: 'key',
+      witness,
+      topology: 'single',
+      reference: { lock: 'single', expectation: holds('it is correct') },
+      faultsMeetLiveLock,
+    });
   }
 
   changes(what: 'created' | 'deleted' | 'expired', by?: string, key = KEY): this {
@@ -94,7 +102,7 @@ describe('a service', () => {
   it('lacks a check of the time left if it enters after its lease', async () => {
     const history = new ServiceHistory('log').changes('created', 'c1').wait(1_000).changes('expired').takes('c2').wait(100);
     history.logs('enter', 'c1').wait(100).logs('exit', 'c1').releases('c2');
-    expect((await history.judged()).unexpected).toMatchObject([{ class: 'overrun', precaution: 'no-validity-check' }]);
+    expect(await history.judged()).toMatchObject({ verdict: 'violated', precaution: 'no-validity-check' });
   });
 
   it('is no pass if a hold outlasts its lease without a rival', async () => {
