@@ -9,7 +9,8 @@ const redis = new Redis(REDIS_URL);
 const ask = async (asker) => {
   for (;;) {
     const signal = await say(asker, `try ${LOCK_KEY} cancellable`); // returns when it may ask for the lock
-    const mutex = new Mutex(redis, LOCK_KEY, { lockTimeout: Number(LOCK_TTL_MS), acquireTimeout: 60_000 });
+    const onLockLost = (error) => console.log(`lost ${LOCK_KEY} as=${asker} ${error}`);
+    const mutex = new Mutex(redis, LOCK_KEY, { lockTimeout: Number(LOCK_TTL_MS), acquireTimeout: 60_000, onLockLost });
     try {
       await mutex.acquire(signal);
     } catch (error) {
