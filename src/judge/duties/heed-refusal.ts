@@ -64,19 +64,20 @@ const ignoredRefusal = (loss: Loss, renewalShapes: ReadonlySet<string>, evidence
     key,
     proof: [...enterLine(turn), changeLine(change), ...rounds.map((one) => exchangeLine(one, remark)), ...endLine(turn)],
   });
-  if (refusals[0] && refusals.length > (quorum === 1 ? 0 : stores.length - quorum))
+  // A lock that counts a minority as enough also ignores the refusals of the others.
+  if (renewals[0] && quorum > 1)
     return {
-      ...accusation(refusals[0], 'nothing was renewed'),
-      name: 'continuity:ignored-refusal',
-      text: `${asker} had lost its key. Its renewals were refused, and it sent further ones and worked on.`,
-      advice: `A renewal that changes nothing means that the lock is lost. ${TELL}`,
+      ...accusation(renewals[0], 'on a minority'),
+      name: 'continuity:minority-renewal',
+      text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
+      advice: `A renewal counts only if ${quorum} of the ${stores.length} servers confirm it. Otherwise the lease runs out. ${TELL}`,
     };
-  if (!renewals[0] || quorum === 1) return undefined;
+  if (!refusals[0] || refusals.length <= (quorum === 1 ? 0 : stores.length - quorum)) return undefined;
   return {
-    ...accusation(renewals[0], 'on a minority'),
-    name: 'continuity:minority-renewal',
-    text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
-    advice: `A renewal counts only if ${quorum} of the ${stores.length} servers confirm it. Otherwise the lease runs out. ${TELL}`,
+    ...accusation(refusals[0], 'nothing was renewed'),
+    name: 'continuity:ignored-refusal',
+    text: `${asker} had lost its key. Its renewals were refused, and it sent further ones and worked on.`,
+    advice: `A renewal that changes nothing means that the lock is lost. ${TELL}`,
   };
 };
 

@@ -65,6 +65,8 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
     .findLast(({ id, node, changes }) => id !== exchange?.id && node === exchange?.node && changes.length === 0);
   const isAcquire = what === 'overwritten' && turn?.asked !== undefined && since === turn.from;
   const means = isRedis(evidence.run.begin) ? (isAcquire ? 'SET … NX, or a script' : 'a script') : 'a conditional request';
+  // A proof lists requests as they were sent.
+  const wasOvertaken = exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
   return {
     name,
     contenders: [culprit, victim.asker],
@@ -75,7 +77,7 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),
       ...(victim.entered.at < change.at ? enterLine(victim) : []),
-      changeLine(change, `and the key was ${victim.asker}'s`),
+      changeLine(change, `and ${wasOvertaken ? 'by then ' : ''}the key was ${victim.asker}'s`),
     ],
   };
 };

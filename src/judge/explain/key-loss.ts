@@ -62,7 +62,7 @@ const describeRemoval = ({ what, by, wasEphemeral }: Removal, owner: string): st
   const key = `${owner}'s key`;
   if (what === 'expired') return wasEphemeral ? `${owner}'s session expired, and its key was removed` : `${key} expired`;
   if (what === 'dropped') return `${key} was evicted or flushed`;
-  if (by === undefined) return `${key} was ${what}`;
+  if (by === undefined) return `${key} was ${what === 'deleted' ? 'removed' : what}`;
   return `${by} ${what === 'overwritten' ? 'overwrote' : what} ${by === processOf(owner) ? 'its own key' : key}`;
 };
 

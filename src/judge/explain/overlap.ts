@@ -7,6 +7,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration } from '../../model/phrases.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
+import { isUngranted } from '../cause/breach.ts';
 import {
   type Cause,
   type CauseWithGrants,
@@ -54,8 +55,10 @@ export const describeBreachedOverlap = (
   narrator: Narrator,
 ): string[] => {
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
-  const result = `${entering.contender} entered ${narrator.at(entering.enterAt)}, while ${inside.contender} had been inside since ${narrator.time(inside.enterAt)}.`;
-  return [breach.text, `So ${result}`];
+  const at = narrator.at(entering.enterAt);
+  return breach.breach && isUngranted(breach.breach)
+    ? [breach.text, `So ${inside.contender} and ${entering.contender} were both inside ${at}.`]
+    : [breach.text, `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`];
 };
 
 const describeEarlierGrant = ({ kind, earlier }: CauseWithGrants & Holders, narrator: Narrator): string => {
