@@ -115,6 +115,7 @@ describe('heed a refusal', () => {
 
 describe('keep it', () => {
   const secondHold = () => new Talk().take('c1').wait(300).send('c1', 'renew', '1', RENEWED).give('c1').take('c1');
+  const afterLateRenewal = () => new Talk().take('c1').wait(1_000).change(EXPIRED).send('c1', 'renew', '0').give('c1').take('c1');
   const givenUp = (talk: Talk) => onEach(talk, THREE.slice(1), 'c1', 'DEL', '1', DELETED).lose('c1');
   judge([
     ['it deletes its key and works on', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(800), 'continuity:early-release'],
@@ -138,6 +139,8 @@ describe('keep it', () => {
           .change(EXPIRED)
           .line('c1', { type: 'gap', from: nanos(500), to: nanos(1_200), cpu: 0 }),
     ],
+    ['it has not renewed since a renewal came too late', () => afterLateRenewal().wait(1_000).change(EXPIRED).wait(1_000), 'continuity:stopped-renewing'],
+    ['it only looks at its key, in each hold', () => afterLateRenewal().wait(1_000).change(EXPIRED).send('c1', 'renew', '0').wait(1_000)],
     ['it never renews', () => new Talk().take('c1').give('c1').take('c1').wait(1_000).change(EXPIRED)],
   ]);
 });
@@ -158,6 +161,8 @@ describe('let go', () => {
   const orphan = (talk: Talk, effect: Parameters<Talk['take']>[1]) =>
     talk.ask('c1').send('c1', 'SET', undefined, effect).refused('c1').ask('c2');
   const afterOneRelease = () => new Talk().take('c1').give('c1').take('c1');
+  const onSlowLink = (meanwhile: (talk: Talk) => unknown) =>
+    afterOneRelease().during('c1>redis-1', (talk) => talk.give('c1', meanwhile).wait(1_000).change(EXPIRED), 'latency');
   judge([
     [
       'it renews for a lease after its release',
@@ -181,6 +186,8 @@ describe('let go', () => {
     ],
     ['it repeats a cancelled release, and sends nothing', () => cancelledRelease({ type: 'ok' }), 'residue:never-released'],
     ['it does not repeat a cancelled release', () => cancelledRelease({ type: 'info', reason: 'it was cancelled', cancelled: true })],
+    ['it sends no release over a slow link that works', () => onSlowLink((talk) => talk.send('c1', 'SET', 'nil')), 'residue:never-released'],
+    ['its slow link may be busy', () => onSlowLink(() => {})],
     [
       'its release fails',
       () =>
@@ -215,6 +222,11 @@ describe('wake up', () => {
     ['a waiter sleeps beyond any backoff', () => waiting().give('c2').wait(7_000), 'liveness:lost-wake-up'],
     ['a fair queue refuses it', () => waiting().give('c2').send('c1', 'SET', 'nil').wait(7_000)],
     ['the first in the queue sleeps', () => leaveLine(inLine()).wait(7_000), 'liveness:lost-wake-up'],
+    [
+      'it waits behind its own abandoned entry',
+      () => queue().ask('c1').send('c1', 'create', undefined, place('a')).refused('c1').ask('c1').send('c1', 'create', 'ok', place('b')).wait(7_000),
+      'residue:abandoned-entry',
+    ],
     ['it never connects again', () => waiting().disconnect('c1').give('c2').wait(7_000), 'liveness:no-reconnect'],
     [
       'it connects again after a backoff',

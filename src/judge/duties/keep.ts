@@ -47,6 +47,16 @@ const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, eviden
   ];
 };
 
+/** A request that a holder sent by itself after its key had expired, and that changed nothing: a renewal that came too late. */
+const lateRenewal = (entry: Entry, turn: HeldTurn, evidence: Evidence): Exchange | undefined => {
+  const { process, entered, exited } = turn;
+  if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) return undefined;
+  const isAlone = evidence.turnsAt(entry, entered.at, exited.at).length === 1;
+  if (!turn.asked || !isAlone || evidence.hasLostConnection(process, entered.at, exited.at)) return undefined;
+  const since = evidence.earliest(entry.ended);
+  return evidence.lockExchanges(process, since, exited.at).find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
+};
+
 const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
   if (change.what !== 'expired' || turn.isExtendedOnDemand || evidence.workedOnAfter(turn, change.at) <= 0) return undefined;
@@ -60,16 +70,20 @@ const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Acc
   // A lock may limit its renewals on purpose. So another hold must show that it renews more often, and sooner.
   for (const earlier of evidence.holds.filter((other) => other.entered.at < entered.at && other.process === process)) {
     const [kept] = evidence.ownEntries(earlier, earlier.entered.at);
-    const renewal = kept && keepAlives(kept, earlier, evidence)[renewals.length];
-    if (!renewal || renewal.at - earlier.entered.at > change.at - entered.at) continue;
+    const inTime = kept && keepAlives(kept, earlier, evidence)[renewals.length];
+    const isSilent = evidence.lockExchanges(process, entered.at, turn.exited?.at ?? evidence.end).length === 0;
+    const renewal = inTime ?? (kept && isSilent ? lateRenewal(kept, earlier, evidence) : undefined);
+    // A holder that was paused renews late, so this hold must have lasted for as long.
+    const timeToRenew = inTime ? change.at - entered.at : evidence.workedOnAfter(turn, entered.at);
+    if (!renewal || renewal.at - earlier.entered.at > timeToRenew) continue;
     return {
       name: 'continuity:stopped-renewing',
       contenders: [asker],
       key,
-      text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had renewed the key.`,
+      text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had ${inTime ? 'renewed the key' : 'sent a request during its work, and found the key gone'}.`,
       advice: 'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
       proof: [
-        exchangeLine(renewal, 'in an earlier hold'),
+        exchangeLine(renewal, inTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired'),
         changeLine(entry.created),
         ...enterLine(turn),
         changeLine(change, 'no renewal was sent'),

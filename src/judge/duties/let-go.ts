@@ -1,5 +1,5 @@
 /** Let go: after its release, refusal or death, nothing of a contender keeps the others out for longer than the servers need. */
-import { effectsOf } from '../../model/fault-kinds.ts';
+import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { Entry } from './entries.ts';
@@ -102,9 +102,11 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evide
   if (timeLeft - evidence.paused(process, exited.at, entry.to) < Math.max(TIME_TO_RELEASE, (entry.to - evidence.earliest(write)) / 3))
     return undefined;
   const sent = evidence.lockExchanges(process, turn.asked ? exited.at : Math.max(entry.from, exited.at - LAG), entry.to);
+  const isLinkWorking = sent.some(({ at, reply }) => at > exited.at && reply && !reply.error && reply.at + TIME_TO_RELEASE < entry.to);
+  // A cancellation does not hinder the release that the program repeats. Nor does a slow link that has carried a later request in time.
+  const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean => !cancels && !(delaysLinks && isLinkWorking);
   const isDisturbed =
-    // A cancellation does not hinder the release that the program repeats.
-    evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).some(({ kind }) => !effectsOf(kind).cancels) ||
+    evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).some(({ kind }) => hinders(effectsOf(kind))) ||
     evidence.hasLostConnection(process, entry.from, entry.to) ||
     evidence.turnsAt(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
   if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) return undefined;

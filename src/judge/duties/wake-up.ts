@@ -34,6 +34,8 @@ const openingOf = ({ from, to, turns: [{ key, process }] }: Stall, evidence: Evi
   const entries = evidence.entriesOfKey(key, from - LAG, to - LAG);
   const [first] = entries.filter((entry) => entry.to >= to - LAG);
   if (first && !(first.created.queued && first.owner === process)) return undefined;
+  // An owner that has queued again waits behind its own abandoned entry.
+  if (first && entries.some((entry) => entry.owner === process && entry.from > first.from && entry.to >= to - LAG)) return undefined;
   const last = entries
     .filter((entry) => entry.from < (first?.from ?? to) && entry !== first)
     .toSorted((one, other) => other.to - one.to)[0];

@@ -56,7 +56,7 @@ export const describeBreachedOverlap = (
 ): string[] => {
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
   const at = narrator.at(entering.enterAt);
-  return breach.breach && isUngranted(breach.breach)
+  return (breach.breach && isUngranted(breach.breach)) || breach.contenders.at(-1) !== inside.contender
     ? [breach.text, `So ${inside.contender} and ${entering.contender} were both inside ${at}.`]
     : [breach.text, `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`];
 };

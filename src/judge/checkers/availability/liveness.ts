@@ -5,7 +5,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
-import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
+import type { CheckVerdict } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
@@ -118,11 +118,10 @@ export class Liveness implements Checker {
     return hasJustAsked && restarted.length > 0 && new Set(restarted).size === restarted.length;
   }
 
-  conclude(lastAt: Nanos, before: readonly CheckResult[]) {
+  conclude(lastAt: Nanos) {
     const hanging = this.#hanging.conclude(lastAt);
     const { measured, values, by } = this.#times.conclude(lastAt);
-    const left = before.flatMap(({ name, findings }) => (name === 'residue' ? findings.filter(({ counts }) => counts) : []));
-    const standstills = this.#standstills.conclude(new Set(left.flatMap(({ key = [] }) => key)));
+    const standstills = this.#standstills.conclude();
     const findings = [...this.#findings.all, ...standstills.findings, ...[this.#lostPermits.finding ?? []].flat()];
     const isUncertain = this.#recovery === 'not seen' || standstills.isUncertain;
     const unlessFailed: CheckVerdict = isUncertain ? 'inconclusive' : this.#times.hasGrants ? 'pass' : 'info';

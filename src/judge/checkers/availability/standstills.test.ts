@@ -24,7 +24,7 @@ describe('a standstill', () => {
     const { verdict, values, findings } = check(asks(story, 2, 'c2'));
     expect({ verdict, values }).toMatchObject({ verdict: 'fail', values: { standstills: 1 } });
     expect(findings.map(({ text }) => text)).toEqual([
-      'Nobody was granted lock:orders for 7.0 s after every lease had ended, though c2 and c3 wanted it and a majority of servers was up.',
+      'Nobody was granted lock:orders for 7.0 s, though c2 and c3 wanted it and a majority of servers was up.',
     ]);
   });
 

@@ -169,16 +169,15 @@ export class Standstills {
       });
   }
 
-  /** Call it after the last line. `keysLeft`: keys that the check of residue found left behind. */
-  conclude(keysLeft: ReadonlySet<string>): StandstillSummary {
+  /** Call it after the last line. */
+  conclude(): StandstillSummary {
     for (const key of [...this.#current.keys()]) this.#end(key);
     const unused = this.#unusedPrimary.conclude();
     // It explains the standstills of that time.
     const otherStandstills = this.#ended.filter(({ to }) => !unused?.from || to < unused.from);
     const findings = otherStandstills.map(({ details, silence, ...standstill }): Finding => {
       const { key, from, to, contenders } = standstill;
-      const meanwhile = keysLeft.has(key) ? '' : ' after every lease had ended';
-      const text = `Nobody was granted ${key} for ${span(from, to)}${meanwhile}, though ${list(contenders)} wanted it and ${SERVERS_NEEDED[this.#run.servers.needs]}.${details}`;
+      const text = `Nobody was granted ${key} for ${span(from, to)}, though ${list(contenders)} wanted it and ${SERVERS_NEEDED[this.#run.servers.needs]}.${details}`;
       return { check: 'liveness', text, ...standstill, counts: !silence, ...(silence && { why: SILENCE }) };
     });
     return {
