@@ -7,7 +7,21 @@ import { readIndex } from './index-page.ts';
 import { pinOf } from './pin.ts';
 
 /** The released fields of a finding. */
-const FIELDS = ['check', 'class', 'text', 'key', 'contenders', 'from', 'to', 'lines', 'counts', 'why', 'ofOverlap', 'withoutFault'];
+const FIELDS = [
+  'check',
+  'class',
+  'text',
+  'key',
+  'contenders',
+  'from',
+  'to',
+  'lines',
+  'counts',
+  'why',
+  'ofOverlap',
+  'withoutFault',
+  'breach',
+];
 
 const names = historyNames();
 

@@ -139,7 +139,11 @@ describe('keep it', () => {
           .change(EXPIRED)
           .line('c1', { type: 'gap', from: nanos(500), to: nanos(1_200), cpu: 0 }),
     ],
-    ['it has not renewed since a renewal came too late', () => afterLateRenewal().wait(1_000).change(EXPIRED).wait(1_000), 'continuity:stopped-renewing'],
+    [
+      'it has not renewed since a renewal came too late',
+      () => afterLateRenewal().wait(1_000).change(EXPIRED).wait(1_000),
+      'continuity:stopped-renewing',
+    ],
     ['it only looks at its key, in each hold', () => afterLateRenewal().wait(1_000).change(EXPIRED).send('c1', 'renew', '0').wait(1_000)],
     ['it never renews', () => new Talk().take('c1').give('c1').take('c1').wait(1_000).change(EXPIRED)],
   ]);
@@ -186,7 +190,11 @@ describe('let go', () => {
     ],
     ['it repeats a cancelled release, and sends nothing', () => cancelledRelease({ type: 'ok' }), 'residue:never-released'],
     ['it does not repeat a cancelled release', () => cancelledRelease({ type: 'info', reason: 'it was cancelled', cancelled: true })],
-    ['it sends no release over a slow link that works', () => onSlowLink((talk) => talk.send('c1', 'SET', 'nil')), 'residue:never-released'],
+    [
+      'it sends no release over a slow link that works',
+      () => onSlowLink((talk) => talk.send('c1', 'SET', 'nil')),
+      'residue:never-released',
+    ],
     ['its slow link may be busy', () => onSlowLink(() => {})],
     [
       'its release fails',
@@ -224,7 +232,14 @@ describe('wake up', () => {
     ['the first in the queue sleeps', () => leaveLine(inLine()).wait(7_000), 'liveness:lost-wake-up'],
     [
       'it waits behind its own abandoned entry',
-      () => queue().ask('c1').send('c1', 'create', undefined, place('a')).refused('c1').ask('c1').send('c1', 'create', 'ok', place('b')).wait(7_000),
+      () =>
+        queue()
+          .ask('c1')
+          .send('c1', 'create', undefined, place('a'))
+          .refused('c1')
+          .ask('c1')
+          .send('c1', 'create', 'ok', place('b'))
+          .wait(7_000),
       'residue:abandoned-entry',
     ],
     ['it never connects again', () => waiting().disconnect('c1').give('c2').wait(7_000), 'liveness:no-reconnect'],

@@ -8,10 +8,15 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
 import type { HeldTurn } from './turns.ts';
 
 /** Whether faults hit some servers during the hold, and spared a quorum and the holder. */
-const metMinorityFault = ({ turn, change }: Loss, evidence: Evidence): boolean => {
+const metMinorityFault = ({ turn, entry, change }: Loss, evidence: Evidence): boolean => {
   const faults = evidence.faultsOn(turn.process, turn.from, change.at);
   const hit = new Set(faults.flatMap((fault) => evidence.run.servers.hitBy(fault)));
-  const wasHeldUp = faults.some(({ targets }) => targets.some(isContenderName)) || evidence.paused(turn.process, turn.from, change.at) > 0;
+  // Any pause can make the last renewal time out. An earlier one matters only if it took much of the lease.
+  const lastRenewedAt = Math.max(turn.from, evidence.earliest(lastWrite(entry, change.at)) - LAG);
+  const wasHeldUp =
+    faults.some(({ targets }) => targets.some(isContenderName)) ||
+    evidence.paused(turn.process, lastRenewedAt, change.at) > 0 ||
+    evidence.paused(turn.process, turn.from, change.at) > (evidence.run.lock.lease ?? 0) / 10;
   return evidence.quorum > 1 && hit.size > 0 && evidence.stores.length - hit.size >= evidence.quorum && !wasHeldUp;
 };
 

@@ -5,7 +5,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
-import type { CheckVerdict } from '../../../model/verdict.ts';
+import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
