@@ -19,6 +19,8 @@ const program = (command: string, on = 'single'): string => `--on ${on} -- ${com
 const GO = 'go mod init worker; go mod tidy && go build -o worker .';
 const API_SERVER = `Without Docker it needs etcd and kube-apiserver on the PATH.
 kube-apiserver comes from https://kubernetes.io/releases/download, or from conda-forge's package kubernetes-server.`;
+const MAVEN = 'mvn -q compile dependency:copy-dependencies';
+const java = (main: string): string => `java -cp 'target/classes:target/dependency/*' ${main}`;
 const CLIENT_GO = 'go mod tidy && go build -o worker .    # the first build takes some minutes';
 
 export const STARTERS: Readonly<Record<string, Starter>> = {
@@ -85,8 +87,8 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
   java: {
     files: ['pom.xml', 'src/main/java/Worker.java'],
     uses: 'Redisson',
-    prepare: 'mvn -q compile dependency:copy-dependencies',
-    run: program("java -cp 'target/classes:target/dependency/*' Worker"),
+    prepare: MAVEN,
+    run: program(java('Worker')),
   },
   rust: {
     files: ['Cargo.toml', 'src/main.rs'],
@@ -119,6 +121,47 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     uses: 'BullMQ',
     prepare: 'npm install bullmq ioredis',
     run: program('node worker.mjs'),
+  },
+  semaphore: {
+    files: ['lock.mjs'],
+    uses: "ioredis and redis-semaphore's Semaphore",
+    prepare: 'npm install ioredis redis-semaphore',
+    run: '--on single --lock ./lock.mjs',
+  },
+  curator: {
+    files: ['pom.xml', 'src/main/java/Worker.java'],
+    uses: "Curator's semaphore on ZooKeeper",
+    prepare: MAVEN,
+    run: program(java('Worker'), 'zookeeper'),
+  },
+  'read-write': {
+    folder: 'java',
+    files: ['pom.xml', 'src/main/java/ReadWrite.java'],
+    uses: "Redisson's read-write lock",
+    prepare: MAVEN,
+    run: program(java('ReadWrite')),
+  },
+  reentrant: {
+    folder: 'java',
+    files: ['pom.xml', 'src/main/java/Reentrant.java'],
+    uses: "Redisson's lock, taken twice",
+    prepare: MAVEN,
+    run: `--reentrant ${program(java('Reentrant'))}`,
+  },
+  election: {
+    folder: 'kubernetes',
+    files: ['election.go', 'go.mod'],
+    uses: "client-go's leader election with its defaults",
+    prepare: CLIENT_GO,
+    servers: API_SERVER,
+    run: `--leader ${program('./worker', 'kubernetes')}`,
+  },
+  'once-per': {
+    folder: 'shedlock',
+    files: ['pom.xml', 'src/main/java/Worker.java'],
+    uses: 'a scheduled job behind ShedLock',
+    prepare: MAVEN,
+    run: `--once-per 3s ${program(java('Worker'))}`,
   },
   module: {
     files: ['lock.mjs'],

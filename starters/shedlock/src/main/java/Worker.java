@@ -1,0 +1,44 @@
+// The scheduled job that is put to the test: yours, in place of the one below. Every copy has a timer, and one copy should do the work.
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor.Task;
+import net.javacrumbs.shedlock.provider.redis.jedis4.JedisLockProvider;
+import redis.clients.jedis.JedisPool;
+
+public class Worker {
+  static final String JOB = System.getenv("LOCK_KEY");
+  static final long PERIOD = Long.parseLong(System.getenv("LOCK_PERIOD_MS"));
+  static final long OFFSET = Long.parseLong(System.getenv("TIMER_OFFSET_MS"));
+  static final Duration AT_MOST = Duration.ofMillis(Math.max(PERIOD, Long.parseLong(System.getenv("LOCK_TTL_MS"))));
+  // It must outlast the differences between timers. With ShedLock's default of 0, a late copy does the work again.
+  static final Duration AT_LEAST = Duration.ofMillis(Long.parseLong(System.getenv().getOrDefault("AT_LEAST_MS", "" + PERIOD * 2 / 3)));
+
+  public static void main(String[] args) throws InterruptedException {
+    var executor = new DefaultLockingTaskExecutor(new JedisLockProvider(new JedisPool(URI.create(System.getenv("REDIS_URL")))));
+    Task job = () -> {
+      report("enter");
+      Thread.sleep(150); // the work
+      report("exit");
+    };
+    while (true) {
+      Thread.sleep(PERIOD - (System.currentTimeMillis() - OFFSET) % PERIOD);
+      try {
+        executor.executeWithLock(job, new LockConfiguration(Instant.now(), JOB, AT_MOST, AT_LEAST));
+      } catch (Throwable error) {
+        System.err.println(error);
+      }
+    }
+  }
+
+  /** Tells redlock-chaos that the work begins or ends. */
+  static void report(String type) throws IOException {
+    try (var events = new FileOutputStream(System.getenv("REDLOCK_CHAOS_EVENTS"), true)) {
+      events.write("{\"who\":\"%s\",\"type\":\"%s\",\"key\":\"%s\"}\n".formatted(System.getenv("CONTENDER"), type, JOB).getBytes());
+    }
+  }
+}
