@@ -34,9 +34,23 @@ export type StarterName =
   | 'leader-election'
   | 'leader-election-python'
   | 'php'
-  | 'predis';
+  | 'predis'
+  | 'semaphore'
+  | 'curator'
+  | 'read-write'
+  | 'reentrant'
+  | 'election'
+  | 'once-per';
 
 export const ownLock = (language: StarterName): StarterLock => {
+  const java = (main: string): string[] => [
+    '--',
+    'java',
+    ...SHORT_LIVED,
+    '-cp',
+    `${placeOf(language, 'target', 'classes')}:${placeOf(language, 'target', 'dependency', '*')}`,
+    main,
+  ];
   const command = {
     python: ['--', 'python3', placeOf(language, 'worker.py')],
     node: ['--', 'node', placeOf(language, 'worker.mjs')],
@@ -53,14 +67,13 @@ export const ownLock = (language: StarterName): StarterLock => {
     etcd: ['--', placeOf(language, 'worker')],
     'leader-election': ['--', placeOf(language, 'worker')],
     'leader-election-python': ['--', 'python3', placeOf(language, 'worker.py')],
-    java: [
-      '--',
-      'java',
-      ...SHORT_LIVED,
-      '-cp',
-      `${placeOf(language, 'target', 'classes')}:${placeOf(language, 'target', 'dependency', '*')}`,
-      'Worker',
-    ],
+    java: java('Worker'),
+    semaphore: ['--lock', placeOf(language, 'lock.mjs')],
+    curator: java('Worker'),
+    'read-write': java('ReadWrite'),
+    reentrant: ['--reentrant', ...java('Reentrant')],
+    election: ['--', placeOf(language, 'worker')],
+    'once-per': ['--once-per', '3s', ...java('Worker')],
   }[language];
   return { there: existsSync(placeOf(language)), words: command, env: { PYTHONPATH: placeOf(language, 'lib') } };
 };

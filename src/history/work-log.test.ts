@@ -89,3 +89,22 @@ it('ends what a contender was at work on when that dies, and counts its next lif
   expect(work.died(death)).toEqual([]);
   expect(JSON.parse(says(line('c1/7', 'enter')).at(-1) ?? '')).toMatchObject({ writer: 'c1/7', incarnation: 2, seq: 1 });
 });
+
+it('copies what a hold claims', () => {
+  const [written = ''] = says(JSON.stringify({ who: 'c1/a', type: 'enter', key: 'a', permits: 3, shared: true }));
+  expect(JSON.parse(written)).toMatchObject({ permits: 3, shared: true });
+});
+
+it('keeps only the outer hold of a reentrant lock', () => {
+  work[Symbol.dispose]();
+  work = new WorkLog({
+    file: join(folder, 'work'),
+    history: join(folder, 'history'),
+    clock: clockFrom('0'),
+    onLines: () => {},
+    isReentrant: true,
+  });
+  const types = (written: readonly string[]): unknown[] => written.map((text) => JSON.parse(text).type);
+  expect(types(says(line('c1/7', 'enter'), line('c1/7', 'enter'), line('c1/7', 'exit')))).toEqual(['enter']);
+  expect(types(says(line('c1/7', 'exit')))).toEqual(['enter', 'exit']);
+});

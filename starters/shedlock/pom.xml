@@ -12,7 +12,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-redis-jedis4</artifactId>
-      <version>7.10.1</version>
+      <version>6.0.1</version>
     </dependency>
   </dependencies>
   <build>

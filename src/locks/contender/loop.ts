@@ -184,14 +184,15 @@ export class Loop {
     stay.abort();
   }
 
-  /** A writer stores its update. A reader reads again, and the value must be the same. A holder of a permit leaves the set of users. */
+  /**
+   * A writer stores its update. All others read again, which also proves that they are still inside. A reader must find the same value, and the jobs
+   * of two periods share no data.
+   */
   async #finishWork(basis: string, grant: GrantedLock): Promise<void> {
     const { behaviour, ledger, resource, who } = this.#options;
     const { permits, oncePer } = behaviour.contract;
+    await (permits || oncePer || grant.shared ? this.#read(grant) : this.#write(basis, grant));
     if (permits) await ledger.leave(resource, who);
-    else if (grant.shared) await this.#read(grant);
-    // The jobs of two periods may overlap, so they share no data.
-    else if (!oncePer) await this.#write(basis, grant);
   }
 
   async #read({ token, fencing }: ResourceCredentials): Promise<ResourceAnswer> {

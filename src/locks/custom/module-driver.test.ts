@@ -38,3 +38,36 @@ it('repeats a release that was cancelled', async () => {
   await driver.asker(1).release(AbortSignal.abort());
   expect([calls, driver.traits.cancels]).toEqual([[true, false], true]);
 });
+
+it('takes a module for a read-write lock only if it looks at `shared`', async () => {
+  const modes: boolean[] = [];
+  const readWrite = new ModuleDriver({ acquire: (_, { shared }) => modes.push(shared), release: () => {} }, 'orders', {}, { shared: true });
+  const mutex = new ModuleDriver({ acquire: (_, signal) => !signal.aborted, release: () => {} }, 'orders', {}, { shared: true });
+  expect([await readWrite.asker(1).acquire(), await mutex.asker(1).acquire(), modes]).toEqual([{ shared: true }, {}, [true]]);
+  expect([readWrite.traits.contract, mutex.traits.contract]).toEqual([{ readWrite: true }, undefined]);
+});
+
+it('takes a reentrant lock twice, and releases the inner hold before the work', async () => {
+  let depth = 0;
+  const released: unknown[] = [];
+  const lock = { acquire: () => ++depth, release: (grant: unknown) => released.push(grant) };
+  const asker = new ModuleDriver(lock, 'orders', {}, { innerRelease: 'before-enter' }).asker(1);
+  await asker.acquire();
+  expect(released).toEqual([2]);
+  await asker.release();
+  expect(released).toEqual([2, 1]);
+});
+
+it('gives up the outer hold of a lock that is not reentrant', async () => {
+  let isHeld = false;
+  const acquire = (): boolean => {
+    if (isHeld) return false;
+    isHeld = true;
+    return true;
+  };
+  const release = (): void => {
+    isHeld = false;
+  };
+  const outcome = await new ModuleDriver({ acquire, release }, 'orders', {}, { innerRelease: 'before-enter' }).asker(1).acquire();
+  expect([outcome, isHeld]).toEqual([{ refused: expect.stringContaining('refused its own holder') }, false]);
+});

@@ -27,6 +27,7 @@ const SEEN: Readonly<Record<string, string>> = {
   'mutual-exclusion:chained': "It releases or renews another holder's lock",
   'mutual-exclusion:split-brain': 'It admits a second holder while the first has the lock',
   'mutual-exclusion:undetermined': 'It admits two holders at once',
+  'once-per': 'It does not let the work be done exactly once in each period',
   grant: 'It reports a grant without a valid lease',
   release: "It releases or renews another holder's lock",
   continuity: 'It renews a lock that it has lost',

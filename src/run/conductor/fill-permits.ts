@@ -41,15 +41,15 @@ export const fillPermits = async ({
   const limit = 2 * ttl + PATIENCE;
   watch.mark();
   log.milestone(ALL_PERMITS, 'triggered', `holders stay until ${contract?.permits} are inside`);
-  contenders.recover();
   await setGates('closed');
   if (await next(() => occupancy.isFull, limit)) {
     log.milestone(ALL_PERMITS, 'recovered', `${contract?.permits} holders were inside at once`);
     watch.mark();
-    await next(
-      (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && occupancy.blockersOf(event.writer).length > 0,
-      PATIENCE,
-    );
+    if (contenders.askers.length > (contract?.permits ?? 1))
+      await next(
+        (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && occupancy.blockersOf(event.writer).length > 0,
+        PATIENCE,
+      );
   } else log.milestone(ALL_PERMITS, 'missed', `the semaphore did not fill within ${duration(limit)}`);
   await setGates('open');
 };

@@ -23,7 +23,7 @@ export interface RecoveryOptions {
   readonly signal: AbortSignal;
 }
 
-/** Waits for the wanted number of grants, and records whether they came in time. */
+/** Waits for the wanted number of grants, and records whether they came in time. @returns whether they did */
 export const awaitRecovery = async ({
   recovery: wanted,
   begin,
@@ -32,7 +32,7 @@ export const awaitRecovery = async ({
   watch,
   log,
   signal,
-}: RecoveryOptions): Promise<void> => {
+}: RecoveryOptions): Promise<boolean> => {
   const { grants, within, unhealed } = wanted;
   watch.mark();
   contenders.recover();
@@ -49,4 +49,5 @@ export const awaitRecovery = async ({
       undefined,
       signal,
     );
+  return recovered !== undefined;
 };

@@ -72,7 +72,7 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
   watch.onEvent((event) => occupancy.see(event));
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
-    await awaitRecovery({
+    const hasRecovered = await awaitRecovery({
       recovery: story.recovery,
       begin: history.begin,
       contenders: stage?.contenders ?? contenders,
@@ -81,6 +81,9 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
       log,
       signal,
     });
+    if (!hasRecovered || !permits || begin.work) return;
+    progress(`waiting for ${permits} holders at once`);
+    await fillPermits({ workload: story.workload, occupancy, contenders, watch, log, signal });
   };
   using _ = new BypassDetector({ cluster: context.cluster, connections: () => contenders.connections(), injectedFaults, log, onBypass });
   await nemesis.prepare();
@@ -102,9 +105,5 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
   }
   if (injectedFaults.failure !== undefined) throw injectedFaults.failure;
   if (healed && !story.recovery.unhealed) await recover();
-  if (healed && permits && !begin.work && story.expect.kind !== 'unavailable') {
-    progress(`waiting for ${permits} holders at once`);
-    await fillPermits({ workload: story.workload, occupancy, contenders, watch, log, signal });
-  }
   return start;
 };

@@ -14,6 +14,7 @@ import { unlessLate } from './unless-late.ts';
 import type { Watch } from './watch.ts';
 
 const FILL_LIMIT: Millis = 10_000;
+const ANSWER_LIMIT: Millis = 1_000;
 
 interface CompanionsOptions {
   readonly story: Story;
@@ -39,8 +40,26 @@ export class Companions {
   /** Call with every event. */
   see(event: HistoryEvent): void {
     this.#occupancy.see(event);
+    const hasLeft = event.type === 'exit' && event.writer === this.#holder;
+    // A dead holder keeps its permit until its lease ends, so they stay until that has gone to another contender.
+    const isSucceeded = event.type === 'enter' && this.#isHolderDead && !this.#names.includes(event.writer);
     // They may have died since, and then need no gates.
-    if (this.#holder !== undefined && !this.#occupancy.has(this.#holder)) this.dismiss().catch(() => {});
+    if (hasLeft || isSucceeded) this.#dismiss().catch(() => {});
+  }
+
+  get #isHolderDead(): boolean {
+    return this.#holder !== undefined && !this.#occupancy.has(this.#holder);
+  }
+
+  /** Call after the last step. Lets another contender meet the permit of a dead holder first. */
+  async finish(): Promise<void> {
+    const { watch, signal } = this.#options;
+    const isAnswer = (event: HistoryEvent): boolean => event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire');
+    if (this.#isHolderDead) {
+      watch.mark();
+      await unlessLate(watch.next(isAnswer, ANSWER_LIMIT, signal), undefined, signal);
+    }
+    await this.#dismiss();
   }
 
   /** Resolves when all are inside, or the holder has left. If neither happens in time, the step is recorded as missed. */
@@ -50,14 +69,15 @@ export class Companions {
     this.#holder = holder;
     await this.#setExitGates('closed');
     if (this.#holder === holder) await this.#acquireGates.let(this.#names);
-    const outside = (): string[] => (this.#holder === holder ? this.#names.filter((name) => !this.#occupancy.has(name)) : []);
+    const outside = (): string[] =>
+      this.#holder === holder && !this.#isHolderDead ? this.#names.filter((name) => !this.#occupancy.has(name)) : [];
     const isFilled = (): boolean => outside().length === 0;
     if (!isFilled()) await unlessLate(watch.next(isFilled, FILL_LIMIT, signal), undefined, signal);
     if (!isFilled()) log.milestone(step, 'missed', `${list(outside())} got no permit beside ${holder}, so the semaphore was not full`);
   }
 
   /** Lets them leave, and keeps them out until the next holder. */
-  async dismiss(): Promise<void> {
+  async #dismiss(): Promise<void> {
     if (this.#holder === undefined) return;
     this.#holder = undefined;
     await Promise.all([this.#acquireGates.keep(this.#names), this.#setExitGates('open')]);

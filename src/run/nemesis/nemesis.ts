@@ -132,7 +132,7 @@ export class Nemesis {
     if (gated) await this.#acquireGates.open();
     if (!succeeded) await this.#detention.releaseAll();
     await this.#detention.ended();
-    await this.#companions.dismiss();
+    await this.#companions.finish();
     return (await Promise.all(this.#selfHealing)).every((healed) => healed) && succeeded;
   }
 

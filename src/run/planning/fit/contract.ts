@@ -23,8 +23,9 @@ export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isRep
     return objection("watches the key of the lock's only holder");
   if (lock.customLock && nodesNamedIn(story).some((name) => /\bvotes?\b/.test(name)))
     return objection("must know which servers have the key of the lock's only holder");
-  const canFill = steps.some((step) => waitsFor(step, 'enter'));
+  // Companions follow one holder at a time.
+  const canFill = steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;
   if (permits > 1 && !workload.contract && !isSelfDriven(lock.customLock?.traits) && namesContenders(story) && !canFill)
-    return objection('needs one contender to keep the others out');
+    return objection('needs each of its holders to keep the others out');
   return undefined;
 };
