@@ -385,7 +385,7 @@ export class Holds {
       grant: grant?.op === event.op ? grant : undefined,
       keylessSince,
       selfReported: this.#isSelfReported,
-      period: this.periods?.numberAt(event.at),
+      period: this.periods?.numberOf(event),
     };
     // `selfReported`: such a program may fail in the middle of its work unnoticed, so only its `exit` proves that it was inside until then.
     const hold = new OpenHold(event, line, state.sign, context);

@@ -1,5 +1,5 @@
 /** Numbers the periods of a run whose work is due once in each. They follow the calendar in UTC. */
-import type { Begin } from '../model/event.ts';
+import type { Begin, EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
 import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
 
@@ -17,6 +17,11 @@ export class RunPeriods {
 
   numberAt(at: Nanos): number {
     return periodOf(this.#wallAtOrigin + millis(at) + EARLY, this.period);
+  }
+
+  /** `NaN` if the line may have been written in an earlier period. That equals no other period. */
+  numberOf({ at, since = at }: EventOf<'enter'>): number {
+    return this.numberAt(since) === this.numberAt(at) ? this.numberAt(at) : Number.NaN;
   }
 
   startOf(number: number): Nanos {

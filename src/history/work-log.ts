@@ -6,13 +6,16 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
-import type { Clock, Millis, Nanos } from '../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanos } from '../model/time.ts';
 import { type ProgramLine, readProgramLine } from './program-line.ts';
 import { Tail } from './tail.ts';
 import { writeLine } from './writer.ts';
 
 /** Polling works on every machine. File watchers may run out where editors watch many files. */
 const POLL_INTERVAL: Millis = 10;
+
+/** After a longer time between two polls, an `enter` says since when it may have been waiting. */
+const LATE_POLL: Nanos = nanos(100);
 
 interface ProgramHold {
   readonly line: { readonly writer: string; readonly incarnation: number; readonly op: number };
@@ -25,6 +28,8 @@ interface LineDetails {
   readonly at?: Nanos | undefined;
   /** For an `exit`: the hold has ended at an unknown time. */
   readonly left?: true;
+  /** For an `enter`: the earliest time at which it may have happened. */
+  readonly since?: Nanos | undefined;
 }
 
 export interface WorkLogOptions {
@@ -51,6 +56,7 @@ export class WorkLog implements Disposable {
   readonly #timer: NodeJS.Timeout;
   readonly #copied: string[] = [];
   #ops = 0;
+  #polledAt: Nanos | undefined;
   #isFinished = false;
   /** The first line that could not be understood, or an `exit` without its `enter`. */
   misread: string | undefined;
@@ -67,25 +73,27 @@ export class WorkLog implements Disposable {
 
   /** Copies new lines. @returns whether there were any */
   poll(): boolean {
+    const since = this.#polledAt;
+    this.#polledAt = this.#options.clock.now();
     const lines = this.#isFinished ? [] : this.#tail.lines();
-    for (const line of lines) this.#copy(line);
+    for (const line of lines) this.#copy(line, since);
     this.#copied.push(...lines);
     return lines.length > 0;
   }
 
-  #copy(line: string): void {
+  #copy(line: string, since: Nanos | undefined): void {
     const program = readProgramLine(line);
-    if (program && this.record(program)) return;
+    if (program && this.record(program, { since })) return;
     // The verdict reports such a line as damage.
     this.misread ??= line;
     writeLine(this.#history, this.#options.history, line);
   }
 
   /** Writes a line as if a program had reported it. @returns false for an `exit` without its `enter` */
-  record(program: ProgramLine, { at = this.#options.clock.now(), left }: LineDetails = {}): boolean {
+  record(program: ProgramLine, { at = this.#options.clock.now(), left, since }: LineDetails = {}): boolean {
     const event = this.#eventOf(program, at);
     if (event.type === 'enter') {
-      this.#enter(event);
+      this.#enter(since !== undefined && at - since > LATE_POLL ? { ...event, since } : event);
       return true;
     }
     const holds = this.#holds.get(nameOf(event));

@@ -130,6 +130,16 @@ describe('work that is due once a second', () => {
     expect((await judged(EACH_SECOND, until(story, 2_300).turn('c2'))).verdict).toBe('holds');
   });
 
+  it.each([
+    ['holds', 3],
+    ['violated', 4],
+  ])('%s if %i jobs of three periods are read at once', async (verdict, jobs) => {
+    const story = until(firstPeriod(), 3_500);
+    for (let op = 1; op <= jobs; op += 1)
+      story.line('c3', { type: 'enter', op, key: KEY, since: 1.2e9 }).line('c3', { type: 'exit', op, key: KEY });
+    expect((await judged(EACH_SECOND, story)).verdict).toBe(verdict);
+  });
+
   it('proves nothing if only one copy asks', async () => {
     expect((await judged(EACH_SECOND, until(until(newStory(), 300).turn('c1'), 1_300).turn('c1'))).verdict).toBe('inconclusive');
   });

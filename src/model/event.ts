@@ -186,6 +186,8 @@ export interface Enter {
   readonly program?: true;
   /** The holder is a reader. */
   readonly shared?: true;
+  /** The line of a self-driven program was read late. It was written between this time and `at`. */
+  readonly since?: Nanos;
   /** A self-driven program reports that this key is a semaphore with so many permits. */
   readonly permits?: number;
 }

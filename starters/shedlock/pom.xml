@@ -11,8 +11,13 @@
   <dependencies>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-provider-redis-jedis4</artifactId>
-      <version>6.0.1</version>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>7.10.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.8</version>
     </dependency>
   </dependencies>
   <build>

@@ -159,9 +159,9 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
   'once-per': {
     folder: 'shedlock',
     files: ['pom.xml', 'src/main/java/Worker.java'],
-    uses: 'a scheduled job behind ShedLock',
+    uses: 'a scheduled job behind ShedLock, on PostgreSQL',
     prepare: MAVEN,
-    run: `--once-per 3s ${program(java('Worker'))}`,
+    run: `--once-per 3s ${program(java('Worker'), 'postgresql')}`,
   },
   module: {
     files: ['lock.mjs'],

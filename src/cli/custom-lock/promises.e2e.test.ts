@@ -20,7 +20,7 @@ const LIBRARIES = [
   ["Curator's semaphore", ownLock('curator'), 'zookeeper', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: SAFE }],
   ["Redisson's read-write lock", ownLock('read-write'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
   ["redis-semaphore's semaphore", ownLock('semaphore'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
-  ['a job behind ShedLock', ownLock('once-per'), 'sentinel', { baseline: SAFE, 'pause-holder': SAFE, failover: SAFE }],
+  ['a job behind ShedLock', ownLock('once-per'), 'postgresql', { baseline: SAFE, 'pause-holder': SAFE, failover: SAFE }],
 ] as const;
 
 for (const [library, { there, words }, on, outcomes] of LIBRARIES)

@@ -18,7 +18,7 @@ const isOwnersAlone = (entry: Entry, at: Nanos, evidence: Evidence): boolean => 
 const predecessorOf = (entry: Entry, evidence: Evidence): Entry | undefined =>
   evidence
     .entriesOfKey(entry.key, entry.from)
-    .filter((other) => evidence.isMutex && entry.created.queued && other.created.queued && other.created.line < entry.created.line)
+    .filter((other) => entry.created.queued && other.created.queued && other.created.line < entry.created.line)
     .reduce<Entry | undefined>((last, other) => (!last || other.to > last.to ? other : last), undefined);
 
 const wasFirst = (entry: Entry, { entered }: HeldTurn, evidence: Evidence): boolean => {
@@ -88,7 +88,7 @@ const onSiblingsGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undef
     .turnsAt({ owner: process, key }, entered.at)
     .filter(wasHeld)
     .find(({ entered: { line }, exited }) => line < entered.line && exited?.how === 'done' && exited.line > entered.line);
-  if (!sibling || !evidence.isMutex) return undefined;
+  if (!sibling) return undefined;
   // An older record may have expired by the lock's own rule.
   const shared = evidence.ownEntries(sibling, sibling.entered.at).filter((entry) => {
     const age = entered.at - evidence.earliest(lastWrite(entry, sibling.entered.at));
@@ -126,7 +126,8 @@ const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined
 export function* enterOnlyOnGrant(evidence: Evidence): Generator<Accusation | undefined> {
   const hasReplicas = arrangementOf(evidence.run.begin.topology)?.abilities.includes('replication');
   for (const turn of evidence.holds.filter(({ asked }) => asked)) {
-    yield withoutGrant(turn, evidence) ?? onSiblingsGrant(turn, evidence);
+    // A holder of a shared key may have no entry of its own, only a share of a count.
+    if (evidence.isMutex) yield withoutGrant(turn, evidence) ?? onSiblingsGrant(turn, evidence);
     if (hasReplicas) yield despiteWait(turn, evidence);
   }
 }

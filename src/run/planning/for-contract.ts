@@ -90,7 +90,11 @@ const PERIODS_SEEN = 4;
 const withTimers = (story: Story, { length }: Period): Story => {
   const names = contenderNames(story.workload.contenders);
   const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
-  const timed = withRoles(story, names, (index) => ({ timer: index * skew }));
+  // The next job may have a key of its own period.
+  const anyKey = mapSteps(story, (step) =>
+    step.when.on === 'event' && step.when.held ? { ...step, when: { on: 'event', type: 'enter' } } : step,
+  );
+  const timed = withRoles(anyKey, names, (index) => ({ timer: index * skew }));
   if (length > LONGEST_AWAITED_PERIOD) return { ...timed, recovery: { ...story.recovery, grants: 1 } };
   return withTimeForHolds(timed, length, Math.min(PERIODS_SEEN, story.recovery.grants));
 };

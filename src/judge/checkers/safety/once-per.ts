@@ -1,8 +1,9 @@
 /** Safety: the work of a key is done once in each period. A job counts when it has reached its `exit`, in the period of its `enter`. */
+
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { grouped } from '../../../model/grouped.ts';
+import { TAP } from '../../../model/conversation.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
@@ -14,13 +15,22 @@ const FINDINGS_KEPT = 100;
 /** A job may begin this long after its grant without a recorded pause. */
 const ENTRY_DELAY: Nanos = nanos(150);
 
+/** A hold, and the periods that it may belong to. */
+interface Job {
+  readonly hold: Hold;
+  readonly earliest: number;
+  readonly latest: number;
+}
+
 export class OncePer implements Checker {
   readonly name = 'once-per';
   readonly decides = 'safety';
   readonly #run: RunState;
   readonly #periods: RunPeriods;
   /** All holds in the order of their entries. A period has few, and a run few periods. */
-  readonly #jobs: Hold[] = [];
+  readonly #holds: Hold[] = [];
+  /** By line: the earliest time of an `enter` that was read late. */
+  readonly #enteredSince = new Map<number, Nanos>();
   /** The last refused attempt of each period. */
   readonly #refusals = new Map<number, { readonly contender: string; readonly line: number }>();
 
@@ -31,29 +41,39 @@ export class OncePer implements Checker {
 
   readonly on: Handlers = {
     opened: (hold) => {
-      this.#jobs.push(hold);
+      this.#holds.push(hold);
+    },
+    enter: ({ since }, line) => {
+      if (since !== undefined) this.#enteredSince.set(line, since);
     },
     'fail acquire': ({ writer, at }, line) => {
       this.#refusals.set(this.#periods.numberAt(at), { contender: writer, line });
     },
   };
 
-  /** A job that began at the very start of a period, or was held up since, may have been granted in the period before. It counts there if that had none. */
-  #periodOf(job: Hold): number {
-    const period = this.#periods.numberAt(job.enterAt);
+  /** A job that began at the very start of a period, or was held up since, may have been granted in the period before, if that had no job. */
+  #jobOf(hold: Hold): Job {
+    const { enterAt, enterLine, contender, grant } = hold;
+    const since = this.#enteredSince.get(enterLine) ?? enterAt;
+    const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
-    const copy = processOf(job.contender);
-    const wasHeldUp = faultsHoldingUp(copy, this.#run).some(({ injectAt, healedAt }) => injectAt < job.enterAt && healedAt > start);
-    const mayBeLate = wasHeldUp || job.enterAt - start - this.#run.pauses.total(copy, start, job.enterAt) < ENTRY_DELAY;
-    const isFirst = this.#jobs.find((other) => other.period === period) === job;
-    const wasAskedBefore = (job.grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
-    return mayBeLate && wasAskedBefore && (isFirst || wasHeldUp) && !this.#jobs.some((other) => other.period === period - 1)
-      ? period - 1
-      : period;
+    const copy = processOf(contender);
+    const wasHeldUp = faultsHoldingUp(copy, this.#run).some(({ injectAt, healedAt }) => injectAt < since && healedAt > start);
+    const isEarly = wasHeldUp || since - start - this.#run.pauses.total(copy, start, since) < ENTRY_DELAY;
+    const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
+    const mayBeLate = isEarly && wasAskedBefore && !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
+    return { hold, earliest: mayBeLate ? period - 1 : period, latest: this.#periods.numberAt(enterAt) };
   }
 
-  #repeats(done: readonly Hold[]): Finding[] {
-    return [...grouped(done, (job) => `${this.#periodOf(job)} ${job.key}`).values()].flatMap((jobs) => {
+  /** Each job takes the first free period that it may belong to. So two share a period only if no other reading is possible. */
+  #repeats(done: readonly Job[]): Finding[] {
+    const byPeriod = new Map<string, Hold[]>();
+    for (const { hold, earliest, latest } of done) {
+      let period = earliest;
+      while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
+      byPeriod.set(`${period} ${hold.key}`, [...(byPeriod.get(`${period} ${hold.key}`) ?? []), hold]);
+    }
+    return [...byPeriod.values()].flatMap((jobs) => {
       const [first, second] = jobs;
       if (!first || !second) return [];
       const contenders = [...new Set(jobs.map(({ contender }) => processOf(contender)))];
@@ -75,19 +95,19 @@ export class OncePer implements Checker {
    * Periods in which no job began, although a copy could have done it. That excludes a period in which a job was still at work, and one that a fault,
    * a death or a pause may have cost its turn.
    */
-  #skipped(): Finding[] {
-    const [first] = this.#jobs;
+  #skipped(jobs: readonly Job[]): Finding[] {
+    const [first] = jobs;
     if (!first) return [];
-    const begun = new Set(this.#jobs.flatMap((job) => [job.period, this.#periodOf(job)]));
     // Only a later job or attempt shows that the copies were still running.
-    const last = Math.max(this.#jobs.at(-1)?.period ?? 0, ...this.#refusals.keys());
+    const last = Math.max(jobs.at(-1)?.latest ?? 0, ...this.#refusals.keys());
     const findings: Finding[] = [];
-    for (let period = (first.period ?? last) + 1; period < last && findings.length < FINDINGS_KEPT; period += 1) {
+    for (let period = first.latest + 1; period < last && findings.length < FINDINGS_KEPT; period += 1) {
       const [from, to] = [this.#periods.startOf(period), this.#periods.startOf(period + 1)];
       const refusal = this.#refusals.get(period);
       const couldHave = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
-      if (begun.has(period) || !couldHave || this.#isDisturbed(from, to)) continue;
-      const before = this.#jobs.findLast(({ enterAt }) => enterAt < from) ?? first;
+      const mayHaveBegun = jobs.some(({ earliest, latest }) => earliest <= period && period <= latest);
+      if (mayHaveBegun || !couldHave || this.#isDisturbed(from, to)) continue;
+      const before = this.#holds.findLast(({ enterAt }) => enterAt < from) ?? first.hold;
       findings.push({
         check: this.name,
         text: `No copy did the work in one ${this.#periods.period.words}, and no fault prevented it${refusal ? `: the lock refused ${refusal.contender}` : ''}. The job before began ${span(before.enterAt, from)} before that period.`,
@@ -108,15 +128,16 @@ export class OncePer implements Checker {
     const aftermath = lock.outlivesOwner + (to - from);
     return (
       faults.all.some(({ injectAt, healedAt }) => injectAt < to && healedAt + aftermath > from) ||
-      this.#jobs.some(({ enterAt, end, endAt }) => enterAt < to && (end === 'open' || endAt + (end === 'death' ? aftermath : 0) > from)) ||
-      begin.contenders.some((name) => pauses.longest(name, from - (to - from), to) > (to - from) / 4)
+      this.#holds.some(({ enterAt, end, endAt }) => enterAt < to && (end === 'open' || endAt + (end === 'death' ? aftermath : 0) > from)) ||
+      [...begin.contenders, TAP].some((name) => pauses.longest(name, from - (to - from), to) > (to - from) / 4)
     );
   }
 
   conclude() {
-    const done = this.#jobs.filter(({ end }) => end === 'exit');
-    const [repeats, skipped] = [this.#repeats(done), this.#skipped()];
-    const periods = new Set(done.map(({ period }) => period)).size;
+    const jobs = this.#holds.map((hold) => this.#jobOf(hold));
+    const done = jobs.filter(({ hold }) => hold.end === 'exit');
+    const [repeats, skipped] = [this.#repeats(done), this.#skipped(jobs)];
+    const periods = new Set(done.map(({ latest }) => latest)).size;
     const failures = [
       ...(repeats.length > 0 ? [`${repeats.length} done again`] : []),
       ...(skipped.length > 0 ? [`${skipped.length} left out`] : []),

@@ -119,7 +119,9 @@ const unfitForJobs: Check = (story, { traits }) => {
   if (steps.some(({ when }) => when.on === 'key')) return 'waits for a key whose name it must know';
   if (steps.some(({ losesKey }) => losesKey))
     return 'must see that a key is lost, and this program does not record its keys on the servers';
-  if (steps.some(({ when }) => when.on === 'event' && !JOB_EVENTS.includes(when.type)))
+  // With a lease, a story for sessions waits for the next holder, and not for refusals.
+  const recorded = hasLease(traits) && story.expectOf?.session ? [...JOB_EVENTS, 'done'] : JOB_EVENTS;
+  if (steps.some(({ when }) => when.on === 'event' && !recorded.includes(when.type)))
     return 'waits for events that this program does not record';
   if (steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')))
     return 'decides which contender asks for the lock when, and this program decides that itself';

@@ -1,14 +1,14 @@
 // The scheduled job that is put to the test: yours, in place of the one below. Every copy has a timer, and one copy should do the work.
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockingTaskExecutor.Task;
-import net.javacrumbs.shedlock.provider.redis.jedis4.JedisLockProvider;
-import redis.clients.jedis.JedisPool;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 public class Worker {
   static final String JOB = System.getenv("LOCK_KEY");
@@ -17,9 +17,15 @@ public class Worker {
   static final Duration AT_MOST = Duration.ofMillis(Math.max(PERIOD, Long.parseLong(System.getenv("LOCK_TTL_MS"))));
   // It must outlast the differences between timers. With ShedLock's default of 0, a late copy does the work again.
   static final Duration AT_LEAST = Duration.ofMillis(Long.parseLong(System.getenv().getOrDefault("AT_LEAST_MS", "" + PERIOD * 2 / 3)));
+  // Copies start together, so they take turns to create it.
+  static final String TABLE = "select pg_advisory_xact_lock(1); create table if not exists shedlock"
+      + " (name varchar(64) primary key, lock_until timestamp, locked_at timestamp, locked_by varchar(255))";
 
   public static void main(String[] args) throws InterruptedException {
-    var executor = new DefaultLockingTaskExecutor(new JedisLockProvider(new JedisPool(URI.create(System.getenv("REDIS_URL")))));
+    var database = new JdbcTemplate(new DriverManagerDataSource(System.getenv("JDBC_DATABASE_URL")));
+    var settings = JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(database).usingDbTime().build();
+    database.execute(TABLE);
+    var executor = new DefaultLockingTaskExecutor(new JdbcTemplateLockProvider(settings));
     Task job = () -> {
       report("enter");
       Thread.sleep(150); // the work
