@@ -29,10 +29,14 @@ export const forContract = (story: Story, contract: Contract, isSelfDriven: bool
   if (story.workload.contract) return adapted;
   if (permits) adapted = withCompanions(adapted, permits, isSelfDriven);
   if (readWrite) adapted = withReaders(adapted);
+  if (permits || readWrite) adapted = withWholeLeases(adapted);
   if (leader) adapted = withSlowHandovers(adapted);
   if (oncePer) adapted = withTimers(adapted, oncePer);
   return adapted;
 };
+
+/** The next contender has taken over this long after a lease has ended. */
+const TAKEOVER: Millis = 3_000;
 
 const withRoles = (story: Story, names: readonly string[], change: (index: number) => Role): Story => {
   const { roles = {} } = story.workload;
@@ -61,6 +65,12 @@ const withReaders = (story: Story): Story => {
   return withRoles(story, namesContenders(story) ? ['c1'] : everyOther, () => ({ shared: true }));
 };
 
+/** The next holder of a self-driven program may use a free permit, and not that of the holder under test. So the step waits for a whole lease. */
+const withWholeLeases = (story: Story): Story =>
+  mapSteps(story, (step) =>
+    step.when.on === 'event' && step.when.held ? { ...step, when: { on: 'previous', plus: story.workload.ttl + TAKEOVER } } : step,
+  );
+
 /** Lets each step and the recovery wait this long for each hold that it counts. */
 const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story => {
   const slower = mapSteps(story, (step) => {
@@ -70,9 +80,6 @@ const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story 
   });
   return { ...slower, recovery: { ...story.recovery, grants, within: story.recovery.within + (grants + 1) * perHold } };
 };
-
-/** The next candidate has taken over this long after a lease has ended. */
-const TAKEOVER: Millis = 3_000;
 
 /** A leader that does not release keeps the others out for a lease. It would lead again at once, so in a story without steps it stays away. */
 const withSlowHandovers = (story: Story): Story => {

@@ -15,7 +15,7 @@ import { forService } from './for-service.ts';
 import { outlasting } from './hold-time.ts';
 import { withTurns } from './in-turn.ts';
 import { repeatsLoss, withRepeatedLoss } from './repeated-loss.ts';
-import { expectsOverrun, hasFault, injects, isExtended, mapRoles, mapSteps, waitsFor } from './story-steps.ts';
+import { countsAnswers, expectsOverrun, hasFault, injects, isExtended, mapRoles, mapSteps, waitsFor } from './story-steps.ts';
 
 /** The lock that a story is adapted to. */
 interface Target extends CustomLock {
@@ -138,7 +138,7 @@ const untilNextHolder: Adapter = (story, { traits }) => {
   if (!hasLease(traits) || !story.expectOf?.session) return story;
   return mapSteps(story, (step) => {
     const { when } = step;
-    if (when.on !== 'event' || when.type !== 'done' || when.count === undefined) return step;
+    if (when.on !== 'event' || !countsAnswers(when)) return step;
     return { ...step, when: { on: 'event', type: 'exit', ...(when.by !== undefined && { by: when.by }) } };
   });
 };

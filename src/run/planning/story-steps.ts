@@ -1,6 +1,15 @@
 /** Questions about the steps of a story, and a way to change them. */
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
-import { DEFAULT_LIMIT, faultsOf, type NodeSelector, type Role, type Step, type Story, type TriggerEvent } from '../../model/scenario.ts';
+import {
+  DEFAULT_LIMIT,
+  faultsOf,
+  type NodeSelector,
+  type Role,
+  type Step,
+  type Story,
+  type Trigger,
+  type TriggerEvent,
+} from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
 export const mapSteps = (story: Story, change: (step: Step, index: number) => Step): Story => ({
@@ -24,6 +33,9 @@ export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean => when.on === 'event' && when.type === type;
+
+/** It waits until a contender has been answered several times. */
+export const countsAnswers = (when: Trigger): boolean => when.on === 'event' && when.type === 'done' && when.count !== undefined;
 
 /** Its steps depend on which contender holds the lock. */
 export const namesContenders = ({ steps, workload }: Story): boolean =>

@@ -4,13 +4,13 @@ import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { type CustomLock, hasLease, isSelfDriven } from '../../../model/custom-lock.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { duration } from '../../../model/phrases.ts';
-import { askerNames, type FaultSpec, faultsOf, type LockFeature, type Step, type Story } from '../../../model/scenario.ts';
+import { askerNames, type FaultSpec, faultsOf, type LockFeature, type Step, type Story, type Trigger } from '../../../model/scenario.ts';
 import { isSteered } from '../../../model/service.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
 import { SIBLING, VICTIM } from '../../../model/trial.ts';
 import { mayRenew } from '../for-custom-lock.ts';
 import { unfitForService, unfitForSteering } from '../for-service.ts';
-import { expectsOverrun, injects, isExtended, leasesAwaited } from '../story-steps.ts';
+import { countsAnswers, expectsOverrun, injects, isExtended, leasesAwaited } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
 
 export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
@@ -120,8 +120,8 @@ const unfitForJobs: Check = (story, { traits }) => {
   if (steps.some(({ losesKey }) => losesKey))
     return 'must see that a key is lost, and this program does not record its keys on the servers';
   // With a lease, a story for sessions waits for the next holder, and not for refusals.
-  const recorded = hasLease(traits) && story.expectOf?.session ? [...JOB_EVENTS, 'done'] : JOB_EVENTS;
-  if (steps.some(({ when }) => when.on === 'event' && !recorded.includes(when.type)))
+  const isReplaced = (when: Trigger): boolean => hasLease(traits) && story.expectOf?.session !== undefined && countsAnswers(when);
+  if (steps.some(({ when }) => when.on === 'event' && !JOB_EVENTS.includes(when.type) && !isReplaced(when)))
     return 'waits for events that this program does not record';
   if (steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')))
     return 'decides which contender asks for the lock when, and this program decides that itself';
