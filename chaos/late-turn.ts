@@ -6,8 +6,8 @@ export default defineScenario({
   sentence: 'Two contenders wait in the queue for longer than their leases.',
   story:
     'A holds the lock for a while, and B and C wait behind it. ' +
-    'Unless they renew their leases, these expire before their turn, and their queue entries with them. ' +
-    'A waiter that does not check its own entry again enters anyway, so both B and C do.',
+    'B is stopped for a while, so its lease expires before its turn, and its queue entry with it. So does that of C, unless C renews it. ' +
+    'A waiter that does not check its own entry again enters anyway, beside the next in the queue.',
   sources: ['https://github.com/etcd-io/etcd/issues/11456', 'https://jepsen.io/analyses/etcd-3.4.3'],
   locks: ['etcd-queue', 'etcd-service'],
   stories: {
@@ -21,10 +21,13 @@ export default defineScenario({
         think: [20, 60],
         retry: [20, 60],
         waiting: ['c2', 'c3'],
-        roles: { c1: { attempts: 1, hold: [5_000, 5_000], extend: { every: 400, onRefusal: 'stay' } } },
+        roles: { c1: { attempts: 1, hold: [6_500, 6_500], extend: { every: 400, onRefusal: 'stay' } } },
       },
       steps: [
         { name: 'line', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2', 'c3'] },
+        // A real client renews its lease while it waits, unless it is stopped.
+        { name: 'stop', when: { on: 'previous', plus: 1_000 }, inject: { kind: 'stop-contender', contender: 'c2' } },
+        { name: 'go-on', when: { on: 'previous', plus: 4_500 }, heal: ['stop'] },
         { name: 'turns', when: { on: 'event', type: 'exit', count: 3 }, limit: 30_000, let: [] },
       ],
       recovery: { grants: 2, within: 10_000 },
@@ -34,7 +37,7 @@ export default defineScenario({
   },
   expect: {
     'etcd-service': mayViolate(
-      ['mutual-exclusion:expired-grant', 'grant', 'ledger', 'continuity', 'release'],
+      ['mutual-exclusion:expired-grant', 'grant', 'grant:lost-place', 'ledger', 'continuity', 'release'],
       'before 3.5 the server grants the lock although the lease has expired',
     ),
   },
@@ -43,6 +46,7 @@ export default defineScenario({
       lock: 'etcd-one-lease',
       expect: violates('mutual-exclusion:split-brain', 'etcd identifies the owner of a lock by its lease', [
         'mutual-exclusion:chained',
+        'mutual-exclusion:overrun',
         'fencing',
         'release',
         'ledger',

@@ -57,8 +57,7 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
   'late-turn on etcd-service': (run) => {
     expect(run.versions['etcd']).toMatch(/^3\.\d+\.\d+/);
     expectRun(run, { verdict: /^3\.4\./.test(run.versions['etcd'] ?? '') ? 'violated' : 'holds' });
-    if (run.verdict === 'violated')
-      expect(explanationOf(run)).toMatch(/asked for lock:orders .*, and was granted it .*, but its lease had ended/);
+    if (run.verdict === 'violated') expect(explanationOf(run)).toMatch(/entered after its place in the queue was gone/);
   },
   'late-turn on etcd-one-lease': (run) => {
     expectRun(run, { verdict: 'violated' });

@@ -4,7 +4,7 @@ import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { duration } from '../../model/phrases.ts';
+import { duration, span } from '../../model/phrases.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isUngranted } from '../cause/breach.ts';
@@ -48,13 +48,12 @@ export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator):
   return pausedPastLease ? [...sequel, 'No lock with a lease survives this by itself.'] : sequel;
 };
 
-/** For an overlap that follows from a broken duty. A failover is the only other cause that adds to it. */
-export const describeBreachedOverlap = (
-  { overlap: { inside, entering }, cause }: DiagnosedOverlap,
-  breach: Finding,
-  narrator: Narrator,
-): string[] => {
+/** For an overlap that follows from a broken duty. Only a failover or a shared token adds to that. */
+export const describeBreachedOverlap = (finding: DiagnosedOverlap, breach: Finding, narrator: Narrator): string[] => {
+  const { cause } = finding;
+  const { inside, entering } = finding.overlap;
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
+  if (cause.kind === 'same-token') return [breach.text, ...describeOverlap(finding, narrator)];
   const at = narrator.at(entering.enterAt);
   return (breach.breach && isUngranted(breach.breach)) || breach.contenders.at(-1) !== inside.contender
     ? [breach.text, `So ${inside.contender} and ${entering.contender} were both inside ${at}.`]
@@ -182,7 +181,7 @@ const describeKeyTheft = ({ thief, extended, victim, nodes, at }: KeyTheft, narr
     : `${thief} released the lock ${narrator.at(at)}, and deleted ${victim.contender}'s key on ${narrator.nodes(nodes)}.`;
 
 const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithoutGrants, narrator: Narrator): string[] => {
-  const { contender } = overlap.earlier;
+  const { contender, lossReported, enterAt, endAt } = overlap.earlier;
   switch (cause.kind) {
     case 'self-driven':
       return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(overlap, narrator);
@@ -192,6 +191,7 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
           ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
           : `${contender} got the lock, and began its work after the lease had ended.`,
         `By then ${overlap.later.contender} rightly had the lock.`,
+        ...(lossReported ? [`${contender}'s lock reported the loss ${span(enterAt, endAt)} after the entry.`] : []),
       ];
     case 'error-as-grant':
       return [`${cause.contender} entered ${describeUngranted(cause.entry)}: it treats an error as a grant.`];

@@ -16,6 +16,8 @@ import { type ProgramMessage, parseMessage } from './program-message.ts';
 
 /** A program may print without end. */
 const LOG_LIMIT = 4 * 1024 * 1024;
+/** The frames that end a stack trace of Java or JavaScript say less than the error above them. */
+const STACK_FRAME = /^\s+(at \S|\.\.\. \d+ )/;
 /** After a message a program is silent, because it waits for a line. If it prints more within this time, the message was a log line. */
 const SILENCE: Millis = 300;
 const TERMINATION_LIMIT: Millis = 300;
@@ -177,7 +179,7 @@ export class ProgramDriver implements LockDriver {
   }
 
   #log(line: string): void {
-    if (line.trim() !== '') this.#lastLogLine = line.trim().slice(0, 300);
+    if (line.trim() !== '' && !STACK_FRAME.test(line)) this.#lastLogLine = line.trim().slice(0, 300);
     if (this.#loggedLength > LOG_LIMIT) return;
     this.#loggedLength += line.length + 1;
     this.#unwrittenLog += `${line}\n`;

@@ -50,19 +50,23 @@ export class BlockingKeys {
     // A dead server has no clients. If the others went on without it, its return cuts no client off.
     const isReturn = losesKeys && phase.startsWith('heal') && (this.#run.servers.enoughSince ?? at) < at;
     if (!isReturn) this.#orphanedAt = at;
-    if (nodes.length > 0) this.#elected(at);
+    // A server that restarts with its sessions counts them anew, as a new leader does.
+    if (nodes.length > 0)
+      this.#elected(at, losesKeys === true && this.#run.lock.session !== undefined && this.#run.lock.evidence === 'grants');
     // A leader whose clock goes back prolongs every lease.
     if (movesNodeClock && (phase === 'healed' || this.#run.servers.isReplicatedQuorum)) this.#prolongedUntil = Number.POSITIVE_INFINITY;
   }
 
-  #elected(at: Nanos): void {
-    if (!this.#run.servers.isReplicatedQuorum) return;
+  #elected(at: Nanos, isRestart = false): void {
+    if (!this.#run.servers.isReplicatedQuorum && !isRestart) return;
     this.#elections.push(at);
     if (this.#elections.length > ELECTIONS_REMEMBERED) this.#elections.shift();
   }
 
   #observed({ nodes, from, at }: EventOf<'observed'>): void {
     const keys = Object.values(nodes);
+    // Servers that do not answer show no change.
+    if (keys.every((key) => key !== null && 'error' in key)) return;
     const timesLeft = keys.flatMap((key) => (key !== null && 'value' in key ? [key.pttl] : []));
     const isSession = this.#run.lock.lease === undefined && timesLeft.includes(undefined);
     this.#shown = timesLeft.includes(FOR_EVER) ? 'endless' : isSession ? 'session' : undefined;

@@ -102,7 +102,9 @@ describe('liveness', () => {
         .turn('c1')
         .line('conductor', { type: 'observed', on: 'test', key: KEY, from: 0, nodes });
       if (cause === 'fault')
-        story.fault('hit', 'inject', { fault: 'refuse', targets: ['c1>node-1'], nodes: ['node-1'] }).fault('hit', 'healed');
+        story
+          .fault('hit', 'inject', { fault: 'refuse', targets: ['c1>node-1'], nodes: ['node-1'] })
+          .fault('hit', 'healed', { fault: 'refuse' });
       if (cause === 'death') story.death('c1');
       return runChecker(Liveness, story.wait(wait).line('nemesis', missed).finish(), { session: 6_000, nodes: ['node-1'], ...begin })
         .verdict;
