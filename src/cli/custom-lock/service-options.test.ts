@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { DEFAULTS, type RunFlags } from '../run-flags.ts';
-import { serviceOptionsIn } from './service-options.ts';
+import { serviceOptionsIn, wordsOfService } from './service-options.ts';
 
 const optionsOf = (flags: Partial<RunFlags>, ...command: string[]) => serviceOptionsIn({ ...DEFAULTS, ...flags }, command);
 
@@ -8,6 +8,10 @@ it('takes a program for a service if it has a port or an option of one', () => {
   expect(optionsOf({}, 'shop')).toBeUndefined();
   expect(optionsOf({ env: { PORT: '{listen}' } }, 'shop')).toEqual({});
   expect(optionsOf({ key: 'order:*' }, 'shop')).toEqual({ key: 'order:*' });
+});
+
+it('writes the options for the command that repeats a find', () => {
+  expect(wordsOfService({ load: 'curl x', enter: ['a', 'b'] })).toEqual(['--load', 'curl x', '--enter', 'a', '--enter', 'b']);
 });
 
 it.each<[Partial<RunFlags>, string[], string]>([

@@ -4,6 +4,10 @@ import { LISTEN, SERVICE_OPTIONS, type ServiceOptions } from '../../model/servic
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
+/** The options as they are typed. */
+export const wordsOfService = (options: ServiceOptions): string[] =>
+  SERVICE_OPTIONS.flatMap((name) => [options[name] ?? []].flat().flatMap((value) => [`--${name}`, value]));
+
 /** @returns undefined if nothing says that the program is a service. The preflight may still find that out. @throws UsageError */
 export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): ServiceOptions | undefined => {
   const { load, key, env = {} } = flags;

@@ -1,7 +1,9 @@
 /** Writes a find as a scenario that stands by itself, and prints it with the report of its run. */
+
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { LockDefinition } from '../../model/lock.ts';
+import { LISTEN } from '../../model/service.ts';
 import { millis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { shellWords } from '../../report/text/shell-words.ts';
@@ -9,6 +11,7 @@ import { writeIn } from '../../run/conductor/folder.ts';
 import { idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import { writeScenario } from '../../run/hunt/write-scenario.ts';
+import { wordsOfService } from '../custom-lock/service-options.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';
@@ -60,7 +63,11 @@ const optionsFor = (
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
     ...(setup === undefined ? [] : ['--setup', setup]),
     ...servers.flatMap((file) => ['--stack', file]),
-    ...Object.keys(env).flatMap((variable) => ['--env', on === 'other' ? `${variable}=…` : variable]),
+    ...Object.entries(env).flatMap(([variable, value]) => [
+      '--env',
+      on === 'other' ? `${variable}=…` : value === LISTEN ? `${variable}=${value}` : variable,
+    ]),
+    ...(source.kind === 'program' ? wordsOfService(source.service ?? {}) : []),
     ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
   ];
 };

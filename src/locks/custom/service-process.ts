@@ -71,6 +71,8 @@ export class ServiceProcess implements AsyncDisposable {
 
   static async start({ command, load, environment, output }: ServiceProcessOptions): Promise<ServiceProcess> {
     const listens = [...command, ...Object.values(environment)].some((text) => text.includes(LISTEN));
+    // A replay does not have the variables of its run.
+    if (!listens && load?.includes(LISTEN)) throw new Error(`--load uses ${LISTEN}: pass its variable again, such as --env PORT=${LISTEN}`);
     const port = listens ? await freePort() : undefined;
     const filled = (text: string): string => text.replaceAll(LISTEN, String(port));
     const variables = Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, filled(value)]));
