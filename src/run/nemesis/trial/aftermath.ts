@@ -67,6 +67,8 @@ export class Aftermath {
     const active = (): string[] => this.#names.filter((name) => cast.wantsLock(name) || cast.is(name, 'inside'));
     while (active().length > 0) {
       const before = active().length;
+      // A program that has ended must start again, before it can ask.
+      await cast.until(() => !active().some((name) => cast.is(name, 'busy')), START_LIMIT);
       if (!(await cast.until(() => active().length < before, this.patience)))
         throw new StuckError(`${list(active())} did not get the lock within ${duration(this.patience)}`);
     }
