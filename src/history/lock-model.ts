@@ -51,7 +51,7 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   earliestExpiry: nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY) * (isMeasured(begin) ? 0.5 : 0.9),
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: nanos(outlivesOwner(begin)),
-  hiddenLease: inNanos(begin.hiddenTtl),
+  hiddenLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
   askedLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
   renews: begin.renewed === true,
 });

@@ -68,9 +68,9 @@ export interface Begin {
   readonly allGaps?: true;
   /** There was no fault, and holders were to work for longer than their lease. */
   readonly longWork?: true;
-  /** In such a run of a lock whose key never expires: the lease that it was asked for. The key's value may say when that ends. */
+  /** Older histories have this in place of `askedTtl`, and only in such a run. */
   readonly hiddenTtl?: Millis;
-  /** The lease that a lock was asked for, if its key never expires. */
+  /** The lease that a lock was asked for, if its key never expires. The key's value may say when that ends. */
   readonly askedTtl?: Millis;
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];

@@ -112,9 +112,9 @@ it.concurrent('a lock that uses one of five independent servers is refused', asy
 });
 
 it.concurrent('a program that connects past its link is refused in the preflight', async () => {
-  // A server listens a thousand ports below its link.
+  // The server has the same host as its link.
   const script = `address=\${REDIS_URL#redis://}
-exec 3<>"/dev/tcp/\${address%:*}/$((\${address#*:} - 1000))"
+exec 3<>"/dev/tcp/\${address%:*}/$(redis-cli -u "$REDIS_URL" config get port | tail -n 1)"
 ${loop(UNTIL_OURS, FREE_OWN)}`;
   const words = ['run', 'baseline', '--on', 'single', '--infra', 'local', '--', 'bash', 'worker.sh'];
   using command = new RunningCommand(words, {}, { 'worker.sh': script });

@@ -58,4 +58,4 @@ export const stallsIn = ({ turns, holds, run, end }: Evidence): Stall[] => {
 };
 
 /** The longest time for which the servers, or the lock's own rule, may keep the lock for an owner that has vanished. */
-export const patienceOf = ({ run: { lock, begin } }: Evidence): Nanos => lock.outlivesOwner || nanos(begin.askedTtl ?? 0);
+export const patienceOf = ({ run: { lock } }: Evidence): Nanos => lock.outlivesOwner || (lock.hiddenLease ?? 0);

@@ -57,7 +57,6 @@ export const beginLineOf = (
     ...(traits?.jobLock === null && { unwatched: true }),
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),
-    ...(isLongWork(story) && lock.customLock && hasHiddenLease(lock.customLock) && { hiddenTtl: ttl }),
     ...(lock.customLock && hasHiddenLease(lock.customLock) && { askedTtl: ttl }),
     nodes,
     expectation,

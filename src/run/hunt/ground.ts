@@ -1,5 +1,5 @@
 /** What a hunt may do to a lock and its servers. A correct lock survives all of it. */
-import { fixedLease } from '../../model/custom-lock.ts';
+import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
@@ -49,7 +49,9 @@ export const groundOf = (lock: LockDefinition, requested: Millis | undefined): H
   const topology = on ?? (lock.topologies[0] as TopologyKind);
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;
-  const fixedTtl = (traits && fixedLease(traits)) ?? requested;
+  // A lease in the key's value may be fixed too, and no server shows that.
+  const hiddenTtl = lock.customLock && hasHiddenLease(lock.customLock) ? PREFLIGHT_TTL : undefined;
+  const fixedTtl = hiddenTtl ?? (traits && fixedLease(traits)) ?? requested;
   const canPauseAll = can(topology, 'protocol') && !can(topology, 'succession');
   return {
     topology,
