@@ -108,6 +108,12 @@ const neverReconnects = (turn: Turn, { from, to }: TimeSpan, bound: Nanos, evide
 };
 
 /** `bound`: how long it may sleep beside a free lock. */
+const adviceOnSleep = (wasCutOff: boolean, hasUndone: boolean): string => {
+  if (wasCutOff) return 'After a connection was lost, set the watch again and read the lock again.';
+  if (hasUndone) return 'After you undo an attempt, try again by yourself. The lock is free, so no release will wake you.';
+  return 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.';
+};
+
 const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
   const { to, turns } = stall;
   const { from, last, place } = opening;
@@ -121,18 +127,16 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
   if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, evidence)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, evidence);
   const before = evidence.lockExchanges(process, turn.from, to - LAG).slice(-2);
+  const undoing = before.find(({ changes }) => !place && changes.some(({ what }) => what === 'deleted'));
   return {
     name: 'liveness:lost-wake-up',
     contenders: [asker],
     key,
     text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${asker} did not take the lock.`,
-    advice:
-      cutOffAt !== undefined
-        ? 'After a connection was lost, set the watch again and read the lock again.'
-        : 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.',
+    advice: adviceOnSleep(cutOffAt !== undefined, undoing !== undefined),
     proof: [
       ...askLine(turn),
-      ...before.map((exchange) => exchangeLine(exchange)),
+      ...before.map((exchange) => exchangeLine(exchange, exchange === undoing ? 'and its own key is gone' : undefined)),
       ...(last?.ended ? [changeLine(last.ended, 'the lock is free')] : []),
       ...enterLine(turn),
     ],
