@@ -62,7 +62,7 @@ module.exports = {
   options: {
     doNotFollow: { path: 'node_modules' },
     // Modules as users write them, for libraries that are put beside them.
-    exclude: { path: '^tests/(libraries|services)/.*\\.mjs$' },
+    exclude: { path: '^tests/(libraries|services)/.*\\.mjs$|^tests/services/[^/]+/lib/' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },

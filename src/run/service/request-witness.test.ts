@@ -37,6 +37,12 @@ it('does not take the clean-up of a failed attempt for a release that was lost w
 });
 
 it('needs the grants of a majority', () => {
-  expect(holdsIn(new TapLines().takes('c1', KEY), 2)).toEqual([]);
-  expect(holdsIn(new TapLines().takes('c1', KEY).takes('c1', KEY).takes('c1', KEY), 2)).toEqual(['c1/1 enter']);
+  const lines = new TapLines().takes('c1', KEY);
+  expect(holdsIn(lines, 2)).toEqual([]);
+  expect(holdsIn(lines.on('redis-2').takes('c1', KEY).on('redis-3').takes('c1', KEY), 2)).toEqual(['c1/1 enter']);
+});
+
+it('does not add up the votes of failed attempts', () => {
+  const lines = new TapLines().takes('c1', KEY).releases('c1', KEY).takes('c1', KEY).releases('c1', KEY);
+  expect(holdsIn(lines.on('redis-2').takes('c1', KEY), 2)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Finds holds in the tap's lines alone: from the reply that grants a key to the request with which its owner releases it. */
 import { RecentMap } from '../../history/recent-map.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { matchesPattern, namesKey, type ServiceLocks } from '../../model/service.ts';
+import { keysIn, matchesPattern, namesKey, type ServiceLocks } from '../../model/service.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
@@ -15,6 +15,7 @@ const CLEAN_UP: Nanos = nanos(20);
 interface Vote {
   readonly copy: string;
   readonly key: string;
+  readonly node: string | undefined;
   readonly value: string | undefined;
   readonly request: number;
   readonly end: Nanos;
@@ -31,8 +32,8 @@ export class RequestWitness {
   readonly #replies = new RecentMap<number, Nanos>(REQUESTS_REMEMBERED);
   /** Votes whose reply has not been delivered, by request. */
   readonly #unanswered = new RecentMap<number, Vote>(REQUESTS_REMEMBERED);
-  /** The number of delivered votes, by copy, key and value. */
-  readonly #votes = new RecentMap<string, number>(REQUESTS_REMEMBERED);
+  /** The delivered votes of each key that still stand. Only on independent servers. */
+  readonly #votes = new RecentMap<string, readonly Vote[]>(REQUESTS_REMEMBERED);
   /** Releases that found no hold. The change that granted their key may be written after them. */
   readonly #earlyReleases: EventOf<'request'>[] = [];
   /** Holds during which a connection of their copy closed, so that their release may have failed unseen. */
@@ -63,7 +64,8 @@ export class RequestWitness {
     }
   }
 
-  #changed({ what, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
+  #changed({ what, node, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
+    if (what === 'deleted' || what === 'expired' || what === 'dropped') this.#forgetVotes(key, (vote) => vote.node === node);
     if (by === undefined || request === undefined || replicated || !matchesPattern(this.#locks.pattern, key)) return;
     const isTakeover = what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
     const vote = this.#unanswered.get(request);
@@ -72,14 +74,15 @@ export class RequestWitness {
     if (what === 'renewed' && vote) this.#unanswered.set(request, { ...vote, end });
     if (what !== 'created' && !isTakeover) return;
     const answeredAt = this.#replies.get(request);
-    if (answeredAt === undefined) this.#unanswered.set(request, { copy: by, key, value, request, end });
-    else this.#delivered({ copy: by, key, value, request, end }, answeredAt);
+    if (answeredAt === undefined) this.#unanswered.set(request, { copy: by, key, node, value, request, end });
+    else this.#delivered({ copy: by, key, node, value, request, end }, answeredAt);
   }
 
-  #delivered({ copy, key, value, request, end }: Vote, at: Nanos): void {
+  #delivered(vote: Vote, at: Nanos): void {
+    const { copy, key, request, end } = vote;
     this.#unanswered.delete(request);
     // A careful lock rejects a grant that comes after its lease. The requests do not show whether this one does.
-    if (at >= end || !this.#hasQuorum(`${copy} ${key} ${value}`)) return;
+    if (at >= end || !this.#completesQuorum(vote, at)) return;
     // The next release could be that of either hold.
     for (const hold of this.#holds.of(copy)) if (hold.key === key) this.#holds.abandon(hold);
     this.#holds.enter(copy, key, undefined, at);
@@ -87,11 +90,25 @@ export class RequestWitness {
     if (release) this.#released(release);
   }
 
-  #hasQuorum(grant: string): boolean {
+  /** Whether this vote completes a majority. Attempts may share their value, so each server counts once, and only until its key goes. */
+  #completesQuorum(vote: Vote, at: Nanos): boolean {
     if (this.#quorum === 1) return true;
-    const votes = (this.#votes.get(grant) ?? 0) + 1;
-    this.#votes.set(grant, votes);
-    return votes === this.#quorum;
+    const { copy, key, node, value, request } = vote;
+    const isReleased = (one: EventOf<'request'>): boolean =>
+      one.by === copy && one.node === node && one.id > request && namesKey(one.text, key);
+    if (this.#earlyReleases.some(isReleased)) return false;
+    const others = (this.#votes.get(key) ?? []).filter((one) => one.node !== node && one.end > at);
+    this.#votes.set(key, [...others, vote]);
+    return others.filter((one) => one.copy === copy && one.value === value).length + 1 === this.#quorum;
+  }
+
+  #forgetVotes(key: string, isGone: (vote: Vote) => boolean): void {
+    const votes = this.#votes.get(key);
+    if (votes)
+      this.#votes.set(
+        key,
+        votes.filter((vote) => !isGone(vote)),
+      );
   }
 
   #asked({ by, text, at }: EventOf<'request'>): void {
@@ -99,6 +116,7 @@ export class RequestWitness {
   }
 
   #released(request: EventOf<'request'>): void {
+    for (const key of keysIn(request.text)) this.#forgetVotes(key, ({ copy, node }) => copy === request.by && node === request.node);
     const hold = this.#holds.of(request.by).find(({ key }) => namesKey(request.text, key));
     if (!hold) {
       this.#releasesAfterFailure ||= this.#earlyReleases.length > 0;

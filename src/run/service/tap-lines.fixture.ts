@@ -9,6 +9,13 @@ export class TapLines {
   readonly events: HistoryEvent[] = [];
   #now = 0;
   #id = 0;
+  #node = 'redis-1';
+
+  /** The server of the next lines. */
+  on(node: string): this {
+    this.#node = node;
+    return this;
+  }
 
   wait(duration: Millis): this {
     this.#now += nanos(duration);
@@ -24,14 +31,14 @@ export class TapLines {
   /** A request and its changes, without its reply. */
   sends(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {
     this.#id += 1;
-    this.line({ type: 'request', by, node: 'redis-1', connection: 1, id: this.#id, topic: 'lock', shape, text: `${shape} ${key}` });
-    for (const effect of effects) this.line({ type: 'change', node: 'redis-1', key, by, request: this.#id, ...effect });
+    this.line({ type: 'request', by, node: this.#node, connection: 1, id: this.#id, topic: 'lock', shape, text: `${shape} ${key}` });
+    for (const effect of effects) this.line({ type: 'change', node: this.#node, key, by, request: this.#id, ...effect });
     return this;
   }
 
   /** The reply to the last request. */
   answers(by: string): this {
-    return this.line({ type: 'reply', by, node: 'redis-1', connection: 1, request: this.#id, text: 'OK' });
+    return this.line({ type: 'reply', by, node: this.#node, connection: 1, request: this.#id, text: 'OK' });
   }
 
   calls(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {
@@ -47,6 +54,6 @@ export class TapLines {
   }
 
   expires(key: string): this {
-    return this.line({ type: 'change', node: 'redis-1', key, what: 'expired' });
+    return this.line({ type: 'change', node: this.#node, key, what: 'expired' });
   }
 }
