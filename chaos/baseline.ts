@@ -42,7 +42,7 @@ export default defineScenario({
     { lock: 'semaphore-off-by-one', expect: violates('mutual-exclusion:split-brain', 'it admits a fourth holder') },
     { lock: 'read-write-blind-writer', expect: violates('mutual-exclusion:split-brain', 'a writer enters beside a reader') },
     { lock: 'once-per-period-released', expect: violates('once-per', 'each late timer finds the lock free', 'mutual-exclusion') },
-    { lock: 'election-in-seconds', expect: violates('mutual-exclusion:split-brain', 'its record looks expired at once') },
+    { lock: 'election-in-seconds', expect: violates('mutual-exclusion:split-brain', 'its record looks expired at once', 'release') },
     { lock: 'reentrant-inner-release', expect: violates('mutual-exclusion:split-brain', 'the inner release frees the lock') },
   ],
 });

@@ -1,9 +1,11 @@
 /** Separates violations that a fault caused from violations that need no fault. */
 
 import type { Hold } from '../../history/holds.ts';
+import { hasOneHolder } from '../../model/contract.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
-import { isOverlap } from '../checkers/hold-findings.ts';
+import { isOverlap, type Overlap } from '../checkers/hold-findings.ts';
 import { causeOf, type DiagnosedOverlap, hasHolders, isDiagnosed, wasKeyLostByFault } from './cause.ts';
 import type { Facts } from './facts.ts';
 import { keyNowhere } from './holder.ts';
@@ -28,9 +30,22 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) return false;
   // For self-driven programs and stolen keys, any earlier fault may be the cause.
   if (cause.kind === 'self-driven' || name === 'chained') return true;
+  if (name === 'split-brain' && !hasOneHolder(facts.run.contract) && mayHaveLostAHolder(overlap, facts)) return true;
   if (name === 'split-brain') return isSplitBrainByFault(finding, facts);
   const began = Math.max(...holds.map(({ enterAt }) => enterAt));
   return (name === 'expired-grant' ? holds : [overlap.earlier]).some((hold) => wasDelayed(hold, began, facts));
+};
+
+/** Among several holders, a fault may have cost any one its place: it acted on the servers between the oldest grant and the entry. */
+const mayHaveLostAHolder = ({ crowd, inside, entering }: Overlap, { faults, promotions }: Facts): boolean => {
+  // An old primary may grant permits long after its fault, and a custom lock does not show which server granted one.
+  const areNodesKnown = (entering.grant?.answers.length ?? 0) > 0;
+  if (!areNodesKnown && promotions.some(({ at }) => at < entering.enterAt)) return true;
+  const since = Math.min(...(crowd?.pairs.map((pair) => pair.inside) ?? [inside]).map(attemptedAt));
+  return faults.some(({ kind, injectAt, healedAt }) => {
+    const { losesKeys, deposesPrimary, handsOver, movesNodeClock } = effectsOf(kind);
+    return (losesKeys || deposesPrimary || handsOver || movesNodeClock) && injectAt <= entering.enterAt && healedAt >= since;
+  });
 };
 
 /** Whether a fault made the servers lose the first holder's key, or replaced the server that had it. */

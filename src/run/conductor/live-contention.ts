@@ -1,7 +1,8 @@
 /** Whether a contender has asked for the lock while another was inside. Without that, a run proves nothing. */
 
+import { RunPeriods } from '../../history/run-periods.ts';
 import { Handovers } from '../../judge/checkers/coverage/handovers.ts';
-import type { LateCopies } from '../../judge/checkers/coverage/late-copies.ts';
+import { LateCopies } from '../../judge/checkers/coverage/late-copies.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 
 export class LiveContention {
@@ -18,8 +19,12 @@ export class LiveContention {
   /** Set if the work is due once in each period. */
   readonly #lateCopies: LateCopies | undefined;
 
-  constructor(lockPer?: Begin['lockPer'], lateCopies?: LateCopies) {
-    this.#lateCopies = lateCopies;
+  /** The modes of a read-write lock that have not been granted yet. */
+  readonly #unusedModes: Set<'shared' | 'exclusive'>;
+
+  constructor({ lockPer, contract, work, startedAt = '' }: Partial<Begin> = {}) {
+    this.#lateCopies = contract?.oncePer && new LateCopies(new RunPeriods(contract.oncePer, { startedAt }), work === true);
+    this.#unusedModes = new Set(contract?.readWrite ? ['shared', 'exclusive'] : []);
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
 
@@ -31,6 +36,7 @@ export class LiveContention {
     else if (event.type === 'exit') this.#inside.delete(event.writer);
     else if (event.type === 'enter') {
       this.#hasEntered = true;
+      this.#unusedModes.delete(event.shared ? 'shared' : 'exclusive');
       this.#meet(event.writer, event.key, this.#inside, this.#asking);
     } else if (event.type === 'invoke' && event.f === 'acquire') {
       this.#hasAsked = true;
@@ -41,6 +47,7 @@ export class LiveContention {
 
   /** Never true for a job queue, nor for an optimistic lock, which has no holder. */
   get isMissing(): boolean {
+    if (this.#unusedModes.size > 0) return true;
     if (this.#lateCopies) return this.#lateCopies.contendedPeriods === 0;
     if (this.#handovers) return this.#handovers.contended === 0;
     return this.#hasAsked && this.#hasEntered && !this.#seen;

@@ -1,8 +1,6 @@
 /** Runs a story while contenders compete: the nemesis goes through its steps, every fault is healed, and the lock must work again. */
 
 import { Occupancy } from '../../history/occupancy.ts';
-import { RunPeriods } from '../../history/run-periods.ts';
-import { LateCopies } from '../../judge/checkers/coverage/late-copies.ts';
 import { MUTEX } from '../../model/contract.ts';
 import type { BypassError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
@@ -65,8 +63,8 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     ...stage,
   });
   const { begin } = history;
-  const { permits, oncePer } = begin.contract ?? MUTEX;
-  const contention = new LiveContention(begin.lockPer, oncePer && new LateCopies(new RunPeriods(oncePer, begin), begin.work === true));
+  const { permits } = begin.contract ?? MUTEX;
+  const contention = new LiveContention(begin);
   const occupancy = new Occupancy(begin.contract);
   watch.onEvent((event) => contention.observe(event));
   watch.onEvent((event) => occupancy.see(event));

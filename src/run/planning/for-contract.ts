@@ -53,10 +53,13 @@ const withCompanions = (story: Story, permits: number, isSelfDriven: boolean): S
   const all = contenderNames(contenders + permits - 1);
   const companions = all.slice(contenders);
   const workload = { ...story.workload, contenders: all.length };
-  if (isSelfDriven || !story.steps.some((step) => waitsFor(step, 'enter'))) return { ...story, workload };
+  const firstEntry = story.steps.find((step) => waitsFor(step, 'enter'));
+  if (isSelfDriven || firstEntry?.when.on !== 'event') return { ...story, workload };
   const accompanied = { ...story, workload: { ...workload, companions, waiting: [...waiting, ...companions] } };
-  const extend = roles?.['c1']?.extend;
-  return extend ? withRoles(accompanied, companions, () => ({ extend })) : accompanied;
+  // They must reach the same server as the holder, and keep their leases for as long.
+  const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
+  if (!extend && !connects) return accompanied;
+  return withRoles(accompanied, companions, () => ({ ...(extend && { extend }), ...(connects && { connects }) }));
 };
 
 /** Stories aim their faults at c1, and need it to conflict with all others. If a story names no contender, every other one reads. */
@@ -81,12 +84,16 @@ const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story 
   return { ...slower, recovery: { ...story.recovery, grants, within: story.recovery.within + (grants + 1) * perHold } };
 };
 
+const LONGEST_TERM: Millis = 1_000;
+
 /** A leader that does not release keeps the others out for a lease. It would lead again at once, so in a story without steps it stays away. */
 const withSlowHandovers = (story: Story): Story => {
   const { workload, steps } = story;
   const handover = workload.ttl + TAKEOVER;
   const slower = withTimeForHolds(story, handover, Math.min(2, story.recovery.grants));
-  return steps.length > 0 ? slower : { ...slower, workload: { ...workload, think: [handover, handover] } };
+  // Its few terms must last long enough for the others to ask.
+  const term = Math.max(workload.hold[1], Math.min(LONGEST_TERM, workload.ttl / 4));
+  return steps.length > 0 ? slower : { ...slower, workload: { ...workload, hold: [term, term], think: [handover, handover] } };
 };
 
 const TIMER_SKEW: Millis = 200;

@@ -1,4 +1,5 @@
 /** Finds entries into a semaphore whose permits were all taken. A crowd is reported when all its holds have ended, like a pair. */
+import { grantingNodes } from '../../../history/grant.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { OverlapClass } from '../../../model/expectation.ts';
 import { type HoldPair, pairOf } from './overlap-tracker.ts';
@@ -15,14 +16,20 @@ export type OverlapKind = OverlapClass | 'indeterminate';
 /** From the best reason for a free permit to none at all. */
 const REASONS: readonly OverlapKind[] = ['indeterminate', 'overrun', 'expired-grant', 'undetermined', 'chained', 'split-brain'];
 
+const areApart = ({ inside, entering }: HoldPair): boolean => {
+  const nodesOf = ({ grant }: Hold): string[] => (grant ? grantingNodes(grant) : []);
+  return nodesOf(inside).some((node) => !nodesOf(entering).includes(node));
+};
+
 /**
  * The pair that stands for a crowd. With three permits and four holders inside, two of those must have lost their permits for a fifth to enter. So
- * the pair with the second best reason decides. Of equal reasons the oldest hold comes first, since its lease ends first.
+ * the pair with the second best reason decides. Of equal reasons, a hold that another server granted comes first. Then comes the oldest,
+ * whose lease ends first.
  */
 export const decidingPair = ({ permits, pairs }: Crowd, kindOf: (pair: HoldPair) => OverlapKind): HoldPair | undefined =>
   pairs
     .map((pair) => ({ pair, rank: REASONS.indexOf(kindOf(pair)) }))
-    .toSorted((one, other) => one.rank - other.rank)
+    .toSorted((one, other) => one.rank - other.rank || Number(areApart(other.pair)) - Number(areApart(one.pair)))
     .at(-permits)?.pair;
 
 export class CrowdTracker {

@@ -10,6 +10,8 @@ import type { Rule } from './rule.ts';
 const MOST_PERMITS = 16;
 
 export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isReplay }) => {
+  if (!isReplay && !lock.customLock && lock.contract && story.needs?.includes('WAIT'))
+    return { why: `needs a lock that waits for replicas, and ${lock.name} sends no WAIT` };
   if (isReplay || hasOneHolder(contract)) return undefined;
   const { steps, workload } = story;
   const { permits = 1, oncePer } = contract;

@@ -1,4 +1,5 @@
 /** An election on Redis, as in Kubernetes: one record with the leader and the end of its lease. No leader releases it. */
+import { randomUUID } from 'node:crypto';
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';
@@ -7,26 +8,39 @@ const START = `local leader, ends = unpack(redis.call('hmget', key, 'leader', 'e
 const LEAD = `redis.call('hset', key, 'leader', token, 'ends', now + ttl) return 1`;
 
 const SCRIPTS: LockScripts = {
-  acquire: `${START}if ends > now then return 0 end ${LEAD}`,
+  acquire: `${START}if ends > now and leader ~= token then return 0 end ${LEAD}`,
   release: `${START}return leader == token and 1 or 0`,
   extend: `${START}if leader ~= token or ends <= now then return 0 end ${LEAD}`,
 };
+
+/** A candidate keeps its identity, so it may lead again before its own lease has ended. */
+const connectWith =
+  (scripts: LockScripts): LockDefinition['connect'] =>
+  async (context) => {
+    const lock = await scriptedLock(context, scripts);
+    const identity = randomUUID();
+    return { ...lock, acquire: (key) => lock.acquireAs(key, identity) };
+  };
 
 export const election: LockDefinition = {
   ...ON_ONE_PRIMARY,
   name: 'election',
   sentence: 'An election on Redis: one record that stays, and that a candidate takes over when its lease has ended.',
   contract: { leader: true },
-  connect: (context) => scriptedLock(context, SCRIPTS),
+  connect: connectWith(SCRIPTS),
 };
 
 const mistaken = withMistake(election, 'An election');
 
 export const BROKEN_ELECTIONS: readonly LockDefinition[] = [
-  mistaken('election-in-seconds', 'it adds the lease in seconds to a time in milliseconds', (context) =>
-    scriptedLock(context, { ...SCRIPTS, acquire: SCRIPTS.acquire.replace('now + ttl', 'now + math.floor(ttl / 1000)') }),
+  mistaken(
+    'election-in-seconds',
+    'it adds the lease in seconds to a time in milliseconds',
+    connectWith({ ...SCRIPTS, acquire: SCRIPTS.acquire.replace('now + ttl', 'now + math.floor(ttl / 1000)') }),
   ),
-  mistaken('election-for-life', 'a candidate takes over only an empty record', (context) =>
-    scriptedLock(context, { ...SCRIPTS, acquire: `${START}if leader then return 0 end ${LEAD}` }),
+  mistaken(
+    'election-for-life',
+    'a candidate takes over only an empty record',
+    connectWith({ ...SCRIPTS, acquire: `${START}if leader and leader ~= token then return 0 end ${LEAD}` }),
   ),
 ];

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../../model/lock.ts';
 import { failedOutcome } from '../one-primary.ts';
 import { connectSentinel } from '../sentinel.ts';
-import { connectSingle } from '../single.ts';
+import { connectSingle, single } from '../single.ts';
 
 /** Each returns 1 or 0, and has the variables of `PRELUDE`. */
 export interface LockScripts {
@@ -20,7 +20,7 @@ local now = time[1] * 1000 + math.floor(time[2] / 1000)
 export const ON_ONE_PRIMARY = {
   topologies: ['single', 'sentinel'],
   lease: true,
-  options: {},
+  options: single.options,
   keys: (resource) => [`lock:${resource}`],
 } as const satisfies Partial<LockDefinition>;
 
