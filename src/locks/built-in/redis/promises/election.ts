@@ -25,7 +25,8 @@ const connectWith =
 export const election: LockDefinition = {
   ...ON_ONE_PRIMARY,
   name: 'election',
-  sentence: 'An election on Redis: one record that stays, and that a candidate takes over when its lease has ended.',
+  topologies: ['single'],
+  sentence: 'An election on one Redis: a record that stays, and that a candidate takes over when its lease has ended.',
   contract: { leader: true },
   connect: connectWith(SCRIPTS),
 };
