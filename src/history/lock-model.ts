@@ -25,8 +25,6 @@ export interface LockModel {
   readonly outlivesOwner: Nanos;
   /** The lease that a lock keeps in the value of a key that never expires. */
   readonly hiddenLease: Nanos | undefined;
-  /** The lease that the test asked of such a lock, also where no hold was meant to outlast it. */
-  readonly askedLease: Nanos | undefined;
   /** The preflight saw a holder renew the lock. */
   readonly renews: boolean;
 }
@@ -52,6 +50,5 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: nanos(outlivesOwner(begin)),
   hiddenLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
-  askedLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
   renews: begin.renewed === true,
 });

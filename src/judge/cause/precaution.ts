@@ -25,9 +25,9 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
 
 /** The holder entered in time, and its lock ended at `lostAt`. */
 const afterLapse = ({ overlap: { earlier } }: DiagnosedOverlap, lostAt: Nanos, facts: Facts): PrecautionName | undefined => {
-  const { timeout, askedLease } = facts.run.lock;
+  const { timeout, hiddenLease } = facts.run.lock;
   const obstacles = facts.faultsAround(earlier.contender, earlier.enterAt, lostAt);
-  const needsRenewal = !facts.renews && (timeout !== undefined || askedLease !== undefined);
+  const needsRenewal = !facts.renews && (timeout !== undefined || hiddenLease !== undefined);
   // No renewal passes a fault that lasts until the lease ends.
   if (needsRenewal && !obstacles.some((fault) => isBlocking(fault.kind) && fault.healedAt >= lostAt)) return 'no-renewal';
   return obstacles.length > 0 || earlier.lossReported ? 'no-lost-signal' : undefined;

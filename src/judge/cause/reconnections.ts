@@ -24,7 +24,7 @@ export class Reconnections {
   readonly on: Handlers = {
     connection: ({ by, state, at }) => {
       const { lock, holds } = this.#run;
-      if (lock.timeout !== undefined || lock.askedLease !== undefined) return;
+      if (lock.timeout !== undefined || lock.hiddenLease !== undefined) return;
       for (const hold of holds.unfinished().holds.filter(({ contender }) => processOf(contender) === by)) {
         const closedAt = this.#closedAt.get(hold);
         if (state === 'closed') this.#closedAt.set(hold, closedAt ?? at);

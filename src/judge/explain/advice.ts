@@ -16,7 +16,7 @@ const precautionAdvice = (precaution: PrecautionName, { run: { lock } }: Facts):
   if (precaution === 'no-validity-check')
     return 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.';
   const moment =
-    lock.timeout === undefined && lock.askedLease === undefined
+    lock.timeout === undefined && lock.hiddenLease === undefined
       ? 'Stop the work when the connection that holds the lock ends or stops answering.'
       : `Count the ${lock.session === undefined ? 'lease' : 'session'} from when the last confirmed renewal was sent, and stop the work before it can end.`;
   return lock.evidence === 'self-driven' ? moment : `${moment} ${STOP_THE_WORK}`;

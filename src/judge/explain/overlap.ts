@@ -161,10 +161,10 @@ const describePause = ({ earlier, lostAt }: CauseOfKind<'overrun'>, holderPause:
 /** Explains an overrun without a pause. */
 const describeLongHold = ({ hold, grant }: Holder, lostAt: Nanos, { facts, time }: Narrator): string => {
   const { contender, firstLeaseEnd, start, extensions } = grant;
-  const { askedLease, evidence } = facts.run.lock;
+  const { hiddenLease, evidence } = facts.run.lock;
   const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
-  if (askedLease !== undefined)
-    return `${contender} had asked for a lease of ${duration(millis(askedLease))}, the work took ${work}, and nothing renewed it.`;
+  if (hiddenLease !== undefined)
+    return `${contender} had asked for a lease of ${duration(millis(hiddenLease))}, the work took ${work}, and nothing renewed it.`;
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
   if (!Number.isFinite(firstLeaseEnd)) return `${contender} stayed inside after its key had gone.`;
   if (hold.end !== 'exit' || hold.lossReported || facts.wasHit(contender, lostAt))

@@ -88,6 +88,10 @@ export const idOf = ({ breach, name }: Cause): string => breach ?? name;
 /** `names`: of single causes, or of their groups. */
 export const isAmong = (cause: Cause, names: ReadonlySet<string>): boolean => names.has(cause.name) || names.has(idOf(cause));
 
+/** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group. */
+export const isReported = (cause: Cause, ids: ReadonlySet<string>): boolean =>
+  CAUSES.some((other) => ids.has(idOf(other)) && (cause.breach ? other === cause : other.name === cause.name));
+
 /** The first finding of a run that shows the cause. */
 export const findingOf = ({ shownBy }: Cause, { checks }: RunResult): Finding | undefined =>
   checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shownBy.test(violationInWords(finding)));

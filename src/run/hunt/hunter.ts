@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { Story } from '../../model/scenario.ts';
 import type { Shard } from '../../model/shard.ts';
-import { type Cause, causeOf, idOf, isAmong } from './cause.ts';
+import { type Cause, causeOf, idOf, isAmong, isReported } from './cause.ts';
 import type { HuntGround } from './ground.ts';
 import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
@@ -75,7 +75,8 @@ interface DrawnFailure extends Failure {
 /** Draws and runs schedules, several at once. */
 class Search {
   readonly #options: HuntOptions;
-  readonly #ignored: Set<string>;
+  readonly #ignored: ReadonlySet<string>;
+  readonly #reported: Set<string>;
   /** Failures that wait for their investigation. */
   #failures: DrawnFailure[] = [];
   #tally: Tally;
@@ -83,6 +84,7 @@ class Search {
   constructor(options: HuntOptions) {
     this.#options = options;
     this.#ignored = new Set(options.ignored);
+    this.#reported = new Set(options.tally.sweep?.found);
     this.#tally = options.tally;
   }
 
@@ -99,7 +101,7 @@ class Search {
   }
 
   ignore(cause: Cause): void {
-    this.#ignored.add(idOf(cause));
+    this.#reported.add(idOf(cause));
     this.#failures = this.#failures.filter((failure) => failure.cause !== cause);
   }
 
@@ -131,7 +133,7 @@ class Search {
     const isOther = (one: number): boolean => one !== index;
     this.#update({ ...tally, unfinished: tally.unfinished.filter(isOther), undecided: tally.undecided.filter(isOther) });
     const cause = causeOf(result, scope);
-    if (cause && !isAmong(cause, this.#ignored)) this.#failures.push({ story, result, cause, index });
+    if (cause && !isAmong(cause, this.#ignored) && !isReported(cause, this.#reported)) this.#failures.push({ story, result, cause, index });
     else runner.discard(result);
   }
 

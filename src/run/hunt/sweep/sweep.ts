@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Story } from '../../../model/scenario.ts';
 import { type Clock, type Millis, millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { type Cause, idOf, isAmong } from '../cause.ts';
+import { type Cause, idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import type { SweepTally, Tally } from '../tally.ts';
@@ -45,7 +45,7 @@ const SELF_DRIVEN_TRIES = 6;
 
 export class Sweep {
   readonly #options: SweepOptions;
-  /** Causes that are ignored, reported, or being confirmed. */
+  /** Causes that are reported, or being confirmed. */
   readonly #known: Set<string>;
   #tally: Tally;
   #runs = 0;
@@ -54,7 +54,7 @@ export class Sweep {
   constructor(options: SweepOptions) {
     this.#options = options;
     this.#tally = options.tally;
-    this.#known = new Set([...options.ignored, ...(options.tally.sweep?.found ?? [])]);
+    this.#known = new Set(options.tally.sweep?.found);
   }
 
   async run(): Promise<void> {
@@ -116,8 +116,8 @@ export class Sweep {
 
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
   async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
-    const { signal, seed, onFind, runner, ground } = this.#options;
-    if (isAmong(cause, this.#known)) return true;
+    const { signal, seed, onFind, runner, ground, ignored } = this.#options;
+    if (isAmong(cause, new Set(ignored)) || isReported(cause, this.#known)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
     const tries = ground.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;

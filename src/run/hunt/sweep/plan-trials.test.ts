@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { LOCKS } from '../../../locks/built-in/catalogue.ts';
+import { findByName } from '../../planning/find-by-name.ts';
+import { mistakesIn } from '../../planning/scenario-file/check-scenario.ts';
+import { groundOf } from '../ground.ts';
+import { planStory } from '../story-runner.ts';
+import type { LearnedLock, LearnedRequest } from './learn.ts';
+import { furtherTrials, singleFaults } from './plan-trials.ts';
+import { TrialQueue } from './trial-queue.ts';
+import { storyOfTrials } from './trial-story.ts';
+
+const request = (phase: LearnedRequest['phase'], shape: string, ...effects: ('created' | 'deleted')[]): LearnedRequest => ({
+  phase,
+  number: 1,
+  isHeartbeat: false,
+  shape,
+  effects: new Set(effects),
+});
+
+const LEARNED: LearnedLock = {
+  requests: [request('acquiring', 'SET NX', 'created'), request('waiting', 'GET'), request('releasing', 'script 1', 'deleted')],
+  renews: false,
+  listens: false,
+  ttl: 1_000,
+  startTime: 1_000,
+};
+
+const lockOf = (name: string) => findByName('lock', name, LOCKS);
+const singleFaultsOn = (name: string) => singleFaults(LEARNED, groundOf(lockOf(name), undefined));
+
+describe('the trials of a sweep', () => {
+  it('give a request only the errors that Redis can give it', () => {
+    const errors = singleFaultsOn('single').flatMap(({ trial: { phase, fault } }) => (/^[A-Z]+$/.test(String(fault)) ? `${phase} ${fault}` : []));
+    expect(errors.toSorted()).toEqual([
+      'acquiring LOADING',
+      'acquiring OOM',
+      'acquiring READONLY',
+      'releasing LOADING',
+      'releasing NOSCRIPT',
+      'releasing READONLY',
+      'waiting LOADING',
+    ]);
+    expect(singleFaultsOn('etcd').filter(({ trial }) => trial.fault === 'LOADING')).toEqual([]);
+  });
+
+  it('hit all independent servers, one, and a majority', () => {
+    const trials = singleFaultsOn('redlock').filter(({ name }) => name.startsWith('releasing-1-late-request-lease'));
+    expect(trials.map(({ trial }) => trial.nodes?.length)).toEqual([5, 1, 3]);
+  });
+
+  it.each(['single', 'sentinel', 'redlock', 'etcd', 'zookeeper', 'consul'])('have names of their own, and make valid files for %s', (name) => {
+    const lock = lockOf(name);
+    const ground = groundOf(lock, undefined);
+    const trials = [...singleFaults(LEARNED, ground), ...furtherTrials(LEARNED, ground)];
+    expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);
+    const story = storyOfTrials(trials, ground, false);
+    expect(mistakesIn({ name: 'sweep', stories: { [ground.topology]: story } })).toEqual([]);
+    expect(() => planStory(story, { lock, topology: ground.topology }, '1')).not.toThrow();
+  });
+});
+
+describe('the queue of trials', () => {
+  const trials = singleFaultsOn('single');
+  const queueOf = (startTime: number) => new TrialQueue(trials, { timeOf: () => 2_000, startTime, jobs: 2, mostJobs: 12 });
+
+  it('deals each trial once, and never mixes leases', () => {
+    const queue = queueOf(1_000);
+    const batches = Array.from(trials, () => queue.take()).filter(({ length }) => length > 0);
+    expect(batches.flat().toSorted((one, other) => trials.indexOf(one) - trials.indexOf(other))).toEqual(trials);
+    expect(batches.filter((batch) => new Set(batch.map(({ ttl }) => ttl)).size > 1)).toEqual([]);
+  });
+
+  it('makes fewer runs at once of a lock that starts slowly', () => {
+    expect(queueOf(10_000).runsAtOnce).toBeLessThan(queueOf(1_000).runsAtOnce);
+  });
+
+  it('repeats a failed trial once', () => {
+    const [trial] = trials;
+    const queue = new TrialQueue([], { timeOf: () => 2_000, startTime: 1_000, jobs: 2, mostJobs: 12 });
+    const again = () => {
+      queue.giveBack([], trial);
+      return queue.take();
+    };
+    expect([again(), again()]).toEqual([[trial], []]);
+  });
+});
