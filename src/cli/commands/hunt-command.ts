@@ -117,8 +117,7 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
         line.doing(progressInWords(latest, known));
       };
       line.doing(progressInWords(tally, known));
-      for await (const find of hunt({ ...options, tally, onTally }))
-        await onFind(find);
+      for await (const find of hunt({ ...options, tally, onTally })) await onFind(find);
     }
   }
   const summary = { seed, tally, known, finds };

@@ -35,7 +35,10 @@ it('finds a release that compares and deletes in two requests, and its file pass
   expect(sweep.tried).toBeGreaterThan(40);
   expect(code).toBe(1);
 
-  for (const [lock, exitCode] of [[TWO_REQUESTS, 1], [ONE_SCRIPT, 0]] as const) {
+  for (const [lock, exitCode] of [
+    [TWO_REQUESTS, 1],
+    [ONE_SCRIPT, 0],
+  ] as const) {
     using run = new RunningCommand(['run', join(hunt.folder, finds[0].file), ...OPTIONS], {}, { 'lock.mjs': lock });
     const again = await run.finished;
     expect(again.code, again.stdout).toBe(exitCode);

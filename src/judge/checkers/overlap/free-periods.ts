@@ -1,10 +1,13 @@
 /**
  * Finds periods in which a lock was free. They judge a program that enters without a key of its own: if the lock was free for a whole lease since the
  * program began to acquire it, the program had that lease and entered too late. Otherwise it never had the lock.
+ * Where the tap watched the key, the servers show such a lease directly.
  */
 import { type Grant, type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
 import { RecentMap } from '../../../history/recent-map.ts';
+import { processOf } from '../../../model/life.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
+import { LapsedGrants } from './lapsed-grants.ts';
 
 const KEYS_REMEMBERED = 1_000;
 /** For each key. Only periods of at least half a lease are kept. */
@@ -22,7 +25,10 @@ export class FreePeriods {
   readonly #lease: Nanos | undefined;
   readonly #keys = new RecentMap<string, KeyPeriods>(KEYS_REMEMBERED);
 
-  constructor(lease: Nanos | undefined) {
+  readonly lapsedGrants: LapsedGrants;
+
+  constructor(lease: Nanos | undefined, grantsNeeded: number) {
+    this.lapsedGrants = new LapsedGrants(grantsNeeded);
     this.#lease = lease;
   }
 
@@ -37,8 +43,10 @@ export class FreePeriods {
   }
 
   /** The earliest start of a lease that expired before this program entered; undefined if it cannot have had one. */
-  leaseBefore({ key, keylessSince, enterAt }: Hold): Nanos | undefined {
-    if (keylessSince === undefined || !this.#lease || enterAt - keylessSince < this.#lease) return undefined;
+  leaseBefore({ contender, key, keylessSince, enterAt }: Hold): Nanos | undefined {
+    if (keylessSince === undefined) return undefined;
+    const seen = this.lapsedGrants.grantedAt(processOf(contender), key, keylessSince);
+    if (seen !== undefined || !this.#lease || enterAt - keylessSince < this.#lease) return seen;
     return this.#freeFor(this.#lease, key, keylessSince, enterAt);
   }
 

@@ -63,7 +63,7 @@ export class MutualExclusion implements Checker {
   constructor(run: RunState) {
     const { expectation } = run.begin;
     this.#run = run;
-    this.#freePeriods = new FreePeriods(run.lock.lease);
+    this.#freePeriods = new FreePeriods(run.lock.lease, run.servers.grantsNeeded);
     this.#overrunExcuses = new OverrunExcuses(run, this.#freePeriods);
     this.#overrunExpected =
       expectation.kind === 'violations' &&
@@ -74,6 +74,7 @@ export class MutualExclusion implements Checker {
     return {
       ...this.#overrunExcuses.on,
       granted: (grant) => this.#freePeriods.granted(grant),
+      change: (change) => this.#freePeriods.lapsedGrants.changed(change),
       opened: (hold) => this.#opened(hold),
       closed: (hold) => {
         this.#pairs.closed(hold);

@@ -28,10 +28,10 @@ type Classifier = (earlier: Hold, later: Hold, run: RunState, freePeriods: FreeP
 const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => {
   const [earlier, later] = [earlierHold.grant, laterHold.grant];
   if (!earlier || !later) {
+    if (freePeriods.leaseBefore(earlierHold) !== undefined) return 'overrun';
     if (run.lock.lease === undefined) return 'split-brain';
-    if (earlierHold.keylessSince === undefined && laterHold.keylessSince === undefined) return 'undetermined';
-    // Without time for an earlier lease, the contender entered without a grant, or its server lost the key.
-    return freePeriods.leaseBefore(earlierHold) === undefined ? 'split-brain' : 'overrun';
+    // Without an earlier lease, the contender entered without a grant, or its server lost the key.
+    return earlierHold.keylessSince === undefined && laterHold.keylessSince === undefined ? 'undetermined' : 'split-brain';
   }
   // One of them has no key. It is an intruder, unless it may have had an earlier lease and entered late.
   if (isOneKey(earlier, later))

@@ -30,7 +30,9 @@ const singleFaultsOn = (name: string) => singleFaults(LEARNED, groundOf(lockOf(n
 
 describe('the trials of a sweep', () => {
   it('give a request only the errors that Redis can give it', () => {
-    const errors = singleFaultsOn('single').flatMap(({ trial: { phase, fault } }) => (/^[A-Z]+$/.test(String(fault)) ? `${phase} ${fault}` : []));
+    const errors = singleFaultsOn('single').flatMap(({ trial: { phase, fault } }) =>
+      /^[A-Z]+$/.test(String(fault)) ? `${phase} ${fault}` : [],
+    );
     expect(errors.toSorted()).toEqual([
       'acquiring LOADING',
       'acquiring OOM',
@@ -48,15 +50,18 @@ describe('the trials of a sweep', () => {
     expect(trials.map(({ trial }) => trial.nodes?.length)).toEqual([5, 1, 3]);
   });
 
-  it.each(['single', 'sentinel', 'redlock', 'etcd', 'zookeeper', 'consul'])('have names of their own, and make valid files for %s', (name) => {
-    const lock = lockOf(name);
-    const ground = groundOf(lock, undefined);
-    const trials = [...singleFaults(LEARNED, ground), ...furtherTrials(LEARNED, ground)];
-    expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);
-    const story = storyOfTrials(trials, ground, false);
-    expect(mistakesIn({ name: 'sweep', stories: { [ground.topology]: story } })).toEqual([]);
-    expect(() => planStory(story, { lock, topology: ground.topology }, '1')).not.toThrow();
-  });
+  it.each(['single', 'sentinel', 'redlock', 'etcd', 'zookeeper', 'consul'])(
+    'have names of their own, and make valid files for %s',
+    (name) => {
+      const lock = lockOf(name);
+      const ground = groundOf(lock, undefined);
+      const trials = [...singleFaults(LEARNED, ground), ...furtherTrials(LEARNED, ground)];
+      expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);
+      const story = storyOfTrials(trials, ground, false);
+      expect(mistakesIn({ name: 'sweep', stories: { [ground.topology]: story } })).toEqual([]);
+      expect(() => planStory(story, { lock, topology: ground.topology }, '1')).not.toThrow();
+    },
+  );
 });
 
 describe('the queue of trials', () => {
