@@ -34,7 +34,7 @@ const waits = of('thresholds', 'checkers/distribution.ts');
 const coverage = of('coverage');
 
 export const MUTANTS: readonly Mutant[] = [
-  mutualExclusion('a dying holder counts as alive', 'const certain = first.certainLine > second.enterLine;', 'const certain = true;'),
+  mutualExclusion('a dying holder counts as alive', 'pair.inside.certainLine > pair.entering.enterLine ?', 'true ?'),
   mutualExclusion('a moved wall clock is ignored', 'this.#clockMovedDuring(holds, from) ?', 'false ?'),
   mutualExclusion(
     'every overrun counts',

@@ -25,9 +25,11 @@ export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isRep
     return objection("watches the key of the lock's only holder");
   if (lock.customLock && nodesNamedIn(story).some((name) => /\bvotes?\b/.test(name)))
     return objection("must know which servers have the key of the lock's only holder");
+  // A story whose faults need not meet a holder, such as a hunt's, also tests a semaphore that is not full.
+  const isAimed = namesContenders(story) && (story.coverage.faultsMeetLiveLock !== false || story.needs !== undefined);
   // Companions follow one holder at a time.
   const canFill = steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;
-  if (permits > 1 && !workload.contract && !isSelfDriven(lock.customLock?.traits) && namesContenders(story) && !canFill)
+  if (permits > 1 && !workload.contract && !isSelfDriven(lock.customLock?.traits) && isAimed && !canFill)
     return objection('needs each of its holders to keep the others out');
   return undefined;
 };
