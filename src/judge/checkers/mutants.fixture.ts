@@ -56,7 +56,7 @@ export const MUTANTS: readonly Mutant[] = [
     'keys.every((value) => value === null)',
     "keys.every((value) => value === null || 'error' in value)",
   ),
-  continuity('another holder breaks no lease', 'if (grant) this.#heldByAnother(grant, line);', ''),
+  continuity('another holder breaks no lease', 'if (grant && this.#hasOneHolder) this.#heldByAnother(grant, line);', ''),
   release('an expired key can be stolen', 'leaseEnd > at', 'true'),
   release('a key that was being released can be stolen', '(owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at', 'true'),
   release('a key granted after the thief sent its request can be stolen', 'grantedAt < sentAt', 'true'),
