@@ -58,7 +58,7 @@ it('does not pass a service whose jobs outlast their lease, though no copy met a
   );
 });
 
-it('refuses a service that allows several holders', async () => {
-  using command = baseline({ MORE: ',"permits":3' });
-  expect(await command.finished).toMatchObject({ code: 64, stderr: expect.stringContaining('allows several holders (permits=3)') });
+it('takes the number of permits from the events of a service', async () => {
+  using command = baseline({ KEYS: '1', MORE: ',"permits":3' });
+  expect((await command.finished).stderr).toContain('a semaphore of 3 permits');
 });

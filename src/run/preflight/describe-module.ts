@@ -22,7 +22,12 @@ export const describeModule = async (file: string, env: NodeJS.ProcessEnv): Prom
     child.once('close', () => resolve(undefined));
     child.send({ type: 'describe', file } satisfies ToContender, () => {});
   });
+  const isLate = child.killed;
   child.kill('SIGKILL');
   if (answer?.type === 'described') return answer.on;
+  if (isLate)
+    throw new UsageError(`${file} is still loading after ${LIMIT / 1000} s`, {
+      hint: 'Connect inside its function, not when it is imported.',
+    });
   throw new UsageError(answer?.type === 'failed' ? answer.message : `${file} cannot be loaded`);
 };
