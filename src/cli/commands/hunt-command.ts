@@ -12,7 +12,7 @@ import type { Find } from '../../run/hunt/investigate.ts';
 import { combinationsOn, drawSchedule } from '../../run/hunt/schedule.ts';
 import { storyOf } from '../../run/hunt/schedule-story.ts';
 import { planStory } from '../../run/hunt/story-runner.ts';
-import { Sweep } from '../../run/hunt/sweep/sweep.ts';
+import { Sweep, type SweepProgress } from '../../run/hunt/sweep/sweep.ts';
 import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
 import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
@@ -29,9 +29,9 @@ import {
   exitCodeOfHunt,
   overallInWords,
   progressInWords,
+  STAGE_IN_WORDS,
   summaryAsData,
   summaryInWords,
-  sweepProgressInWords,
   type WrittenFind,
 } from '../hunt/hunt-report.ts';
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
@@ -90,7 +90,8 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
   let tally = stored?.tally ?? NOTHING_TRIED;
   const finds: WrittenFind[] = [];
   {
-    using _ = bed.progress.showOverall(() => overallInWords(bed.timeLeft(), finds));
+    let swept: SweepProgress | undefined;
+    using _ = bed.progress.showOverall(() => overallInWords(bed.timeLeft(), finds, swept));
     using line = bed.progress.ofRun(`hunt ${seed}`);
     const options = {
       ...bed,
@@ -109,8 +110,12 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
     const onFind = async (find: Find): Promise<void> => void finds.push(await handBack(find, bed));
     const parts: readonly string[] = flags.only ? [flags.only] : PARTS;
     const stages = (['single', 'further'] as const).filter((stage) => parts.includes(stage));
-    if (stages.length > 0)
-      await new Sweep({ ...options, tally, stages, onFind, onProgress: (progress) => line.doing(sweepProgressInWords(progress)) }).run();
+    const onProgress = (progress: SweepProgress): void => {
+      swept = progress;
+      line.doing(STAGE_IN_WORDS[progress.stage]);
+    };
+    if (stages.length > 0) await new Sweep({ ...options, tally, stages, onFind, onProgress }).run();
+    swept = undefined;
     if (parts.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
       const onTally = (latest: Tally): void => {
         options.onTally(latest);

@@ -4,7 +4,15 @@ import { result } from '../../report/result.fixture.ts';
 import { CAUSES, type Cause, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
-import { exitCodeOfHunt, findInWords, type HuntSummary, overallInWords, summaryInWords, type WrittenFind } from './hunt-report.ts';
+import {
+  exitCodeOfHunt,
+  findInWords,
+  type HuntSummary,
+  overallInWords,
+  summaryInWords,
+  sweepInWords,
+  type WrittenFind,
+} from './hunt-report.ts';
 
 const TERMINAL = { width: 110, color: false, unicode: true };
 
@@ -85,4 +93,16 @@ describe('a hunt', () => {
 it('shows the time left and the finds so far', () => {
   expect(overallInWords(535_000, [])).toBe('at most 9 min left, nothing found so far');
   expect(overallInWords(20_000, [{ cause: { name: 'stolen-key' } } as Find])).toBe('at most 20 s left, found so far: stolen-key');
+  expect(overallInWords(535_000, [], { stage: 'single', begun: 7, trials: 65, timeLeft: 40_000 })).toBe(
+    'trial 7 of 65, about 40 s to the last; at most 9 min left, nothing found so far',
+  );
+});
+
+it.each([
+  [65, 0, 'all 65 single faults at all 4 requests'],
+  [65, 32, 'all 65 single faults at all 4 requests, and all 32 pairs of faults, long waits and faults of servers'],
+  [0, 32, 'all 32 pairs of faults, long waits and faults of servers'],
+])('names only the stages of a sweep that were planned: %i and %i trials', (single, further, words) => {
+  const all = (trials: number) => ({ trials, tried: trials });
+  expect(sweepInWords({ requests: 4, single: all(single), further: all(further) })).toBe(`The sweep tried ${words}.`);
 });

@@ -26,11 +26,14 @@ export const progressInWords = ({ runs, tried, nearest }: Tally, known: number):
   return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, nearest call: ${call}`}`;
 };
 
-export const sweepProgressInWords = ({ stage, begun, trials, timeLeft }: SweepProgress): string =>
-  `${stage === 'single' ? 'single faults' : 'further trials'}: ${begun} of ${trials}, about ${roughly(timeLeft)} to go`;
+export const STAGE_IN_WORDS: Readonly<Record<SweepStage, string>> = { single: 'trying single faults', further: 'trying further faults' };
 
-export const overallInWords = (timeLeft: Millis, finds: readonly Find[]): string =>
-  `at most ${roughly(timeLeft)} left, ${finds.length === 0 ? 'nothing found so far' : `found so far: ${finds.map(({ cause }) => idOf(cause)).join(', ')}`}`;
+/** `timeLeft`: of the whole hunt. */
+export const overallInWords = (timeLeft: Millis, finds: readonly Find[], sweep?: SweepProgress): string => {
+  const stage = sweep ? `trial ${sweep.begun} of ${sweep.trials}, about ${roughly(sweep.timeLeft)} to the last; ` : '';
+  const found = finds.length === 0 ? 'nothing found so far' : `found so far: ${finds.map(({ cause }) => idOf(cause)).join(', ')}`;
+  return `${stage}at most ${roughly(timeLeft)} left, ${found}`;
+};
 
 export const rateInWords = ({ count, runs, survivor }: Find): string =>
   `It happened in ${count} of ${plural(runs, 'run')}${survivor === undefined ? '' : `, and not with the built-in lock ${survivor}`}.`;
@@ -87,8 +90,11 @@ interface Share {
 export const sweepInWords = ({ requests, single, further }: { readonly requests: number } & Record<SweepStage, Share>): string => {
   const share = ({ tried, trials }: Share): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
   const where = `${single.tried === single.trials && requests > 1 ? 'all ' : ''}${plural(requests, 'request')}`;
-  const more = further.trials > 0 ? `, and ${share(further)} pairs of faults, long waits and faults of servers` : '';
-  return `The sweep tried ${share(single)} single faults at ${where}${more}.`;
+  const stages = [
+    single.trials > 0 && `${share(single)} single faults at ${where}`,
+    further.trials > 0 && `${share(further)} pairs of faults, long waits and faults of servers`,
+  ];
+  return `The sweep tried ${stages.filter(Boolean).join(', and ') || 'no fault'}.`;
 };
 
 /** Trials and drawn runs that proved something. */
