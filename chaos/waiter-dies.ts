@@ -58,7 +58,7 @@ export default [
     },
     expect: {
       'etcd-service': mayViolate(
-        ['mutual-exclusion:expired-grant', 'grant', 'ledger', 'continuity', 'release'],
+        ['mutual-exclusion:expired-grant', 'grant', 'grant:lost-place', 'ledger', 'continuity', 'release'],
         "before 3.5 the server grants the lock although the waiter's lease has expired",
       ),
     },

@@ -1,22 +1,9 @@
 /** The options that say what a lock promises. `run` and `hunt` have them, and so do the configuration and `testLock`. */
 import type { Command } from 'commander';
-import { type Contract, isMutex } from '../model/contract.ts';
+import { type Contract, type ContractFlags, isMutex } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
 import { parsePeriod } from '../model/period.ts';
 import { wholeNumber } from './options.ts';
-
-export interface ContractFlags {
-  /** A semaphore: how many holders may be inside at once. */
-  readonly permits?: number;
-  /** A read-write lock: readers may be inside together, and a writer only alone. */
-  readonly readWrite?: boolean;
-  /** Each holder takes the lock twice, and must keep it after the inner release. */
-  readonly reentrant?: boolean;
-  /** An election: the leader need not release its record. */
-  readonly leader?: boolean;
-  /** The work is due once in each period, such as `2s` or `1d`. */
-  readonly oncePer?: string;
-}
 
 const period = (text: string): string => {
   parsePeriod(text);

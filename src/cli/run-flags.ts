@@ -1,6 +1,7 @@
 /** The options of `redlock-chaos run`. */
 
 import { availableParallelism } from 'node:os';
+import type { ContractFlags } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
 import type { ServiceOptions } from '../model/service.ts';
 import type { Shard } from '../model/shard.ts';
@@ -10,7 +11,6 @@ import type { Keep } from '../run/conductor/execute.ts';
 import { INFRA_CHOICES } from '../run/testbed/choose-mode.ts';
 import type { Deployment } from '../run/testbed/deployment.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
-import type { ContractFlags } from './contract-options.ts';
 
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;
 export type Infra = (typeof INFRA)[number];

@@ -1,7 +1,7 @@
 /** Validates a parsed line: every field that a checker relies on must have its type. */
 
 import { z } from 'zod';
-import { contractSchema } from '../model/contract.ts';
+import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, MILESTONES } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';

@@ -1,5 +1,4 @@
 /** What a lock promises, and which holds break that promise. Runs and logs share it. */
-import { z } from 'zod';
 import type { Period } from './period.ts';
 
 /** Without any field the lock is a mutex. */
@@ -16,15 +15,21 @@ export interface Contract {
   readonly oncePer?: Period;
 }
 
-export const MUTEX: Contract = {};
+/** A contract as users state it: in flags, the configuration or `testLock`. */
+export interface ContractFlags {
+  /** A semaphore: how many holders may be inside at once. */
+  readonly permits?: number;
+  /** A read-write lock: readers may be inside together, and a writer only alone. */
+  readonly readWrite?: boolean;
+  /** Each holder takes the lock twice, and must keep it after the inner release. */
+  readonly reentrant?: boolean;
+  /** An election: the leader need not release its record. */
+  readonly leader?: boolean;
+  /** The work is due once in each period, such as `2s` or `1d`. */
+  readonly oncePer?: string;
+}
 
-export const contractSchema = z.object({
-  permits: z.number().int().min(2).optional(),
-  readWrite: z.literal(true).optional(),
-  reentrant: z.literal(true).optional(),
-  leader: z.literal(true).optional(),
-  oncePer: z.object({ length: z.number().positive(), words: z.string() }).optional(),
-});
+export const MUTEX: Contract = {};
 
 export const isMutex = (contract: Contract): boolean => Object.values(contract).every((promise) => promise === undefined);
 

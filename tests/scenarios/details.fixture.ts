@@ -28,7 +28,7 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
   },
   'crash-while-acquiring on single-setnx-pexpire': (run) => {
     expectRun(run, { verdict: 'unavailable' });
-    expect(run.outcome[0]).toMatch(/^lock:orders on redis-1 has no TTL \(-1\) and is never freed: .* died while acquiring: c1\.$/);
+    expect(run.outcome[0]).toMatch(/^c1 left lock:orders behind without an expiry\. It kept c\d/);
   },
   // The overlap of two contenders that were not paused has a class of its own.
   'late-release on single-plain-del': (run) => {

@@ -1,9 +1,10 @@
 /** The request of a test to the process that makes its runs, and the answer. */
+
+import type { ContractFlags } from '../../model/contract.ts';
 import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { ContractFlags } from '../contract-options.ts';
 
 export interface LockTestRequest extends ServiceOptions, ContractFlags {
   /** A module's path, or a program with its arguments. */

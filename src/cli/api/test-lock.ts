@@ -1,11 +1,11 @@
 /** `testLock`: scenarios on a lock of the user's own, as a test of vitest, jest or node:test. */
 
+import type { ContractFlags } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { ContractFlags } from '../contract-options.ts';
 import { checkNoMore, checkOptions, INFRA, isNames, type OptionRules, recordOf, SIGNAL, wholeNumberFrom } from './check-arguments.ts';
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';

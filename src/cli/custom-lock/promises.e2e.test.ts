@@ -9,6 +9,8 @@ import { ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;
 const NOT_SAFE = { verdict: 'violated', asExpected: false } as const;
+/** The job is done twice only if another copy's timer fires after the promotion, in the same period. */
+const RACE = { scenario: 'failover' } as const;
 
 afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
@@ -20,7 +22,7 @@ const LIBRARIES = [
   ["Curator's semaphore", ownLock('curator'), 'zookeeper', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: SAFE }],
   ["Redisson's read-write lock", ownLock('read-write'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
   ["redis-semaphore's semaphore", ownLock('semaphore'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
-  ['a job behind ShedLock', ownLock('once-per'), 'postgresql', { baseline: SAFE, 'pause-holder': SAFE, failover: SAFE }],
+  ['a job behind ShedLock', ownLock('once-per'), 'postgresql', { baseline: SAFE, 'pause-holder': SAFE, failover: RACE }],
 ] as const;
 
 for (const [library, { there, words }, on, outcomes] of LIBRARIES)

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { contractSchema } from '../../model/contract.ts';
+import { contractSchema } from '../../model/contract-schema.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';

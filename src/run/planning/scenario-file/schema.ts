@@ -1,7 +1,7 @@
 /** The form of a scenario file. Editors show its descriptions: docs/scenario.schema.json is generated from it. */
 
 import { z } from 'zod';
-import { contractSchema } from '../../../model/contract.ts';
+import { contractSchema } from '../../../model/contract-schema.ts';
 import { BREACH_NAMES } from '../../../model/duty.ts';
 import { CHECK_NAMES, OVERLAP_CLASSES } from '../../../model/expectation.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
