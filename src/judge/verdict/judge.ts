@@ -99,6 +99,9 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   const stalls = requiresViolation(expectation) ? [] : outages.filter(({ check }) => check === 'liveness');
   const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
   const failsByStall = hasWorked && stalls.length > 0 && !mayBeUnavailable;
+  // The servers' record proves a breach, so a story that is to show one needs no coverage.
+  const breaches = violations.filter(({ breach }) => breach);
+  const showsItsBreach = expectation.kind === 'violations' && expectation.required.length > 0 && requiredMet(breaches, expectation);
   const others = checks.filter(({ decides }) => decides !== 'validity');
   return {
     overlaps,
@@ -114,7 +117,7 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
       ...unproved,
       ...reasons(others, 'inconclusive'),
       ...reasons(failedChecksDeciding('nothing'), 'fail'),
-      ...(failsByStall ? [] : gapsOfStory(input, stalls, expectation)),
+      ...(failsByStall || showsItsBreach ? [] : gapsOfStory(input, stalls, expectation)),
     ],
   };
 };
