@@ -58,7 +58,8 @@ it('does not pass a service whose jobs outlast their lease, though no copy met a
   );
 });
 
-it('takes the number of permits from the events of a service', async () => {
+it('does not pass a service that states three permits, and never uses them all', async () => {
   using command = baseline({ KEYS: '1', MORE: ',"permits":3' });
-  expect((await command.finished).stderr).toContain('a semaphore of 3 permits');
+  const { runs } = JSON.parse((await command.finished).stdout);
+  expectRuns(runs, [{ verdict: 'inconclusive', doubts: ['The 3 permits were never all taken, so their limit was not tested.'] }]);
 });
