@@ -68,8 +68,11 @@ const ttls = async (cluster: Cluster): Promise<number[]> =>
     seen !== null && 'pttl' in seen && seen.pttl !== undefined ? [seen.pttl] : [],
   );
 
+/** Locks with another promise are tested by their scenarios. */
+const isMutex = ({ contract }: LockDefinition): boolean => contract === undefined;
+
 /** Where a version is compared, nobody is kept out. */
-const EXCLUDING = SOUND_LOCKS.filter(({ stores }) => stores !== 'compare');
+const EXCLUDING = SOUND_LOCKS.filter(isMutex).filter(({ stores }) => stores !== 'compare');
 
 it.for(EXCLUDING.map(({ name }) => name))('%s: one holder, extended and released by its owner only', async (name, { skip }) => {
   skip(!hasServersFor(name), LACKING);
@@ -389,7 +392,7 @@ const leavesKeysOfLostAnswers = async (lock: Lock, cluster: Cluster, deaf: reado
   expect(deaf.map((node) => seen[node] !== null)).toEqual(deaf.map(() => true));
 };
 
-it.for(BROKEN_LOCKS.map(({ name }) => name))('%s does the one thing wrong that it is here for', async (name, { skip }) => {
+it.for(BROKEN_LOCKS.filter(isMutex).map(({ name }) => name))('%s does the one thing wrong that it is here for', async (name, { skip }) => {
   skip(!hasServersFor(name), LACKING);
   const mistake = MISTAKES[name];
   expect(mistake).toBeDefined();

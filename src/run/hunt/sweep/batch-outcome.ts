@@ -14,6 +14,8 @@ export interface Suspicion {
 }
 
 export interface BatchOutcome {
+  /** The lock worked without a fault, so the first trial began. */
+  readonly isWarm: boolean;
   /** Trials whose aftermath ended, or showed a cause. */
   readonly judged: readonly PlannedTrial[];
   /** Trials whose request did not come, or could not get their error. */
@@ -49,5 +51,7 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
   const judged = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
   const absent = endedAs('missed');
   const [failed] = trials.filter((trial) => !judged.includes(trial) && !absent.includes(trial));
-  return { judged, absent, failed, unreached: trials.filter((trial) => !reached.includes(trial) && trial !== failed), suspicions };
+  const isWarm = reached.length > 0;
+  const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);
+  return { isWarm, judged, absent, failed, unreached, suspicions };
 };

@@ -96,11 +96,16 @@ export class Sweep {
       onProgress({ stage, begun: trials.length - queue.unbegun, trials: trials.length, timeLeft: queue.timeLeft });
     };
     onStep();
-    await onWorkers(queue.runsAtOnce, signal, async () => {
+    let workers = queue.runsAtOnce;
+    const retire = (): false => {
+      workers -= 1;
+      return false;
+    };
+    await onWorkers(workers, signal, async () => {
       const batch = queue.take();
       const result = batch.length > 0 ? await this.#run(batch, { onStep }) : undefined;
-      if (!result) return false;
-      const { judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
+      if (!result) return retire();
+      const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
       queue.giveBack(unreached, failed);
       if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
       const undecided = new Set<PlannedTrial | undefined>();
@@ -109,7 +114,8 @@ export class Sweep {
       this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
       this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
       runner.discard(result);
-      return true;
+      // The lock has passed the same warm-up alone. If it fails here, so many runs at once are too much for its timeouts.
+      return isWarm || workers === 1 || retire();
     });
     this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
   }
