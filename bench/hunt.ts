@@ -1,5 +1,5 @@
 /**
- * Measures `hunt` with the built command, on local processes. `npx tsx bench/hunt.ts PART [LOCK...]`, where PART is
+ * Measures the drawn schedules of `hunt` with the built command, on local processes. `npx tsx bench/hunt.ts PART [LOCK...]`, where PART is
  * - `speed`: schedules a minute, with four at once;
  * - `finds`: runs until a broken lock is found, with three seeds, and the story that the first is shrunk to;
  * - `sound`: 20 minutes on each correct lock.
@@ -31,7 +31,10 @@ const hunt = async (lock: string, options: readonly string[], until?: RegExp): P
     // Libraries also stand still without timeouts. Here they are hunted for violations.
     const chosen = isModule(lock) ? ['--lock', resolve(lock), '--ignore', 'standstill,leftover-key'] : ['--lock', lock];
     const env = { ...process.env, REDLOCK_CHAOS_PROGRESS: 'steps' };
-    const child = spawn(process.execPath, [BIN, 'hunt', ...chosen, '--infra', 'local', '--json', ...options], { cwd, env });
+    const child = spawn(process.execPath, [BIN, 'hunt', ...chosen, '--only', 'drawn', '--infra', 'local', '--json', ...options], {
+      cwd,
+      env,
+    });
     createInterface(child.stderr).on('line', (line) => until?.test(line) && !child.killed && child.kill('SIGINT'));
     return { ...((await json(child.stdout)) as Hunted), seconds: Math.round(millis(clock.now()) / 1_000) };
   } finally {
