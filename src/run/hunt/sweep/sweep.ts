@@ -109,12 +109,13 @@ export class Sweep {
       queue.giveBack(unreached, failed);
       if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
       const undecided = new Set<PlannedTrial | undefined>();
-      for (const suspicion of suspicions) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
+      // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
+      const telling = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime);
+      for (const suspicion of telling) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
       const tried = judged.filter((trial) => !undecided.has(trial));
       this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
       this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
       runner.discard(result);
-      // The lock has passed the same warm-up alone. If it fails here, so many runs at once are too much for its timeouts.
       return isWarm || workers === 1 || retire();
     });
     this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
