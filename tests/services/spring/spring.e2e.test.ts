@@ -6,7 +6,17 @@ import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, runService, SHIP } from '../service.fixture.ts';
 
 const CLASSES = `${pathOf('spring/target/classes')}:${pathOf('spring/target/dependency')}/*`;
-const JAVA = ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', CLASSES, 'shop.Shop', '--server.port={listen}'];
+/** Tomcat leaves temporary folders behind when it is killed, so they go into the test's own. */
+const JAVA = [
+  'java',
+  '-Djava.io.tmpdir=.',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  '-cp',
+  CLASSES,
+  'shop.Shop',
+  '--server.port={listen}',
+];
 const SHOP = ['--on', 'single', '--contenders', '2', ...SHIP, '--', ...JAVA];
 
 describe.skipIf(!isPrepared('spring/target/dependency'))('a Spring Boot shop', () => {
