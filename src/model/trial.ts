@@ -1,4 +1,4 @@
-/** A trial: one contender is brought into a phase of its lock, one of its requests meets a fault, and the lock must work afterwards. */
+/** A trial injects a fault at one request of one contender, and then checks that the lock still works. */
 import type { FaultSpec } from './fault-kinds.ts';
 import type { Millis } from './time.ts';
 import { SERVER_ERRORS } from './trap.ts';

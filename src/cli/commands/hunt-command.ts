@@ -63,7 +63,8 @@ const lockFor = async (command: readonly string[], { flags, progress, say, signa
   if (name === undefined || others.length > 0)
     throw new UsageError('hunt: which lock?', { hint: 'Name one: --lock ./lock.mjs, or --on sentinel -- python worker.py.' });
   const lock = findByName('lock', name, LOCKS);
-  return lock.contract || contractIn(flags) ? { ...lock, contract: contractOf(lock, contractIn(flags)) } : lock;
+  const asked = contractIn(flags);
+  return lock.contract || asked ? { ...lock, contract: contractOf(lock, asked) } : lock;
 };
 
 /** Plans the first schedule, so that wrong options are refused before the hunt begins. */

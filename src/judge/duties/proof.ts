@@ -60,7 +60,7 @@ export const endLine = ({ asker, exited, died }: Turn, before: Nanos = Number.PO
 
 export interface Accusation {
   readonly name: BreachName;
-  /** The contender whose lock is at fault, then those that it has harmed. */
+  /** The contender at fault, followed by its victims. */
   readonly contenders: readonly [string, ...string[]];
   readonly key: string;
   /** What happened, in a sentence. */

@@ -19,7 +19,7 @@ export interface TestbedOptions
   readonly servers: ClusterPlan;
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
-  /** Its `contenders` include those that start later. */
+  /** `contenders` lists every contender of the run, started or not. */
   readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onLocalhost' | 'onFailure'>;
   readonly history: LiveHistory;
   /** The origin of the history's clock. */

@@ -19,7 +19,7 @@ interface LastHolds {
 export class Contention {
   readonly #holds: Holds;
   readonly #contract: Contract;
-  /** The holds that kept an exclusive attempt out, and those that kept a reader out. */
+  /** Each key's last blocking holds, separately for exclusive attempts and for readers. */
   readonly #lastHolds = {
     exclusive: new RecentMap<string, LastHolds>(KEYS_REMEMBERED),
     shared: new RecentMap<string, LastHolds>(KEYS_REMEMBERED),

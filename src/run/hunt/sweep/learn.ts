@@ -51,7 +51,10 @@ const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Re
   const numbered = requests.map((request, index) => [request, index + 1] as const);
   const isNew = ([{ shape, topic }, number]: readonly [Request, number]): boolean => {
     const context = phase === 'working' || phase === 'holding' ? shape : `${requests[number - 2]?.shape} ${shape}`;
-    return (topic === 'burst' && number <= MOST_IN_PHASE / 2) || (!seen.has(context) && seen.add(context) !== undefined);
+    if (topic === 'burst' && number <= MOST_IN_PHASE / 2) return true;
+    if (seen.has(context)) return false;
+    seen.add(context);
+    return true;
   };
   return numbered.filter(isNew).slice(0, MOST_IN_PHASE);
 };

@@ -8,7 +8,7 @@ import type { Address } from '../../../model/topology.ts';
 const PORTS = { from: 28_100, to: 32_768 };
 const ATTEMPTS = 100;
 
-/** The ports of this thread's listeners, including those that refuse. */
+/** The ports of this thread's listeners. A listener keeps its port while it refuses connections. */
 const taken = new Set<number>();
 
 export class Listener {
