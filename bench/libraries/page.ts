@@ -28,22 +28,39 @@ const titleOf = ({ library }: Row): string => `${library.title} ${library.versio
 const showCommand = (row: Row, scenario: string): string => `\`npm run bench:libraries -- ${row.name} --show ${scenario}\``;
 const isMeasured = ({ results }: Findings): boolean => results.some(({ error }) => error === undefined);
 
-const effortOf = ({ command, error, scenarios, sweep, runs }: Result): string => {
-  if (error !== undefined) return `\`${command}\` ended with an error`;
-  if (scenarios) return plural(scenarios.length, 'scenario');
-  return sweep ? `${sweep.tried} of ${sweep.trials} faults` : `${runs} runs of a hunt`;
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
+
+const effortOf = (results: readonly Result[]): string => {
+  const scenarios = sum(results.map((result) => result.scenarios?.length ?? 0));
+  const sweeps = results.flatMap(({ sweep }) => sweep ?? []);
+  const [tried, trials] = [sum(sweeps.map((sweep) => sweep.tried)), sum(sweeps.map((sweep) => sweep.trials))];
+  return [
+    ...(scenarios > 0 ? [plural(scenarios, 'scenario')] : []),
+    ...(trials > 0 ? [tried === trials ? plural(tried, 'fault') : `${tried} of ${trials} faults`] : []),
+    ...results.flatMap(({ command, error }) => (error === undefined ? [] : `\`${command}\` ended with an error`)),
+  ].join(', ');
 };
 
-const cellsOf = (findings: Findings): string[] => {
-  const { row, results, bugs, otherFinds, lacks, takes } = findings;
-  const causes = code([...bugs, ...otherFinds].map(({ cause }) => cause));
+/** `yes`: as its README shows it. Otherwise the variant that adds the precaution, if there is one. */
+const precautionCell = (rows: readonly Findings[], name: string): string => {
+  const taking = rows.filter(({ takes }) => takes.includes(name));
+  const lacking = rows.filter(({ lacks }) => lacks.some(({ cause }) => cause === name));
+  const isPlain = ({ row }: Findings): boolean => row.group === 'readme';
+  if (taking.some(isPlain)) return lacking.some(isPlain) ? `on ${code(taking.filter(isPlain).map(({ row }) => row.on))}` : 'yes';
+  if (taking[0]) return `with *${taking[0].row.variant}*`;
+  return lacking.length > 0 ? 'no' : '–';
+};
+
+const cellsOf = (rows: readonly [Findings, ...Findings[]]): string[] => {
+  const [{ row }] = rows;
+  const causes = code(rows.flatMap(({ bugs, otherFinds }) => [...bugs, ...otherFinds]).map(({ cause }) => cause));
   return [
-    `${titleOf(row)}${row.variant ? `, *${row.variant}*` : ''}`,
+    titleOf(row),
     row.library.language,
-    row.on,
-    isMeasured(findings) ? causes || 'none found' : '–',
-    ...Object.keys(COLUMNS).map((name) => (lacks.some(({ cause }) => cause === name) ? 'no' : takes.includes(name) ? 'yes' : '–')),
-    results.map(effortOf).join(', '),
+    code(rows.map((one) => one.row.on)),
+    rows.some(isMeasured) ? causes || 'none found' : '–',
+    ...Object.keys(COLUMNS).map((name) => precautionCell(rows, name)),
+    effortOf(rows.flatMap(({ results }) => results)),
   ];
 };
 
@@ -99,18 +116,16 @@ const rowInWords = (findings: Findings): string => {
   return [head, ...lines.map((line) => `  - ${line}`)].join('\n');
 };
 
-const libraryInWords = (rows: readonly Findings[]): string[] =>
-  rows
-    .slice(0, 1)
-    .flatMap(({ row }) => [
-      `### ${titleOf(row)}`,
-      `The worker uses ${row.library.usage}.${row.library.note ? ` ${row.library.note}` : ''}`,
-      rows.map(rowInWords).join('\n'),
-    ]);
+const libraryInWords = (rows: readonly [Findings, ...Findings[]]): string[] => {
+  const [{ row }] = rows;
+  const { usage, note } = row.library;
+  return [`### ${titleOf(row)}`, `The worker uses ${usage}.${note ? ` ${note}` : ''}`, rows.map(rowInWords).join('\n')];
+};
 
 export const renderPage = (findings: readonly Findings[]): string => {
   const all = findings.filter(({ results }) => results.length > 0);
   const methods = methodsOf(all.flatMap(({ results }) => results));
+  const libraries = [...grouped(all, ({ row }) => row.library.name).values()];
   const sections = [
     '# Lock libraries',
     INTRODUCTION,
@@ -118,12 +133,12 @@ export const renderPage = (findings: readonly Findings[]): string => {
     '## Results',
     table(
       ['library', 'language', 'servers', 'bugs', ...Object.values(COLUMNS), 'tried', 'method'],
-      all.map((one) => [...cellsOf(one), methods.numbersOf(one.results)]),
+      libraries.map((rows) => [...cellsOf(rows), methods.numbersOf(rows.flatMap(({ results }) => results))]),
     ),
     LEGEND,
     '## Each library',
     'Run the commands in a clone, after `npm install`.',
-    ...[...grouped(all, ({ row }) => row.library.name).values()].flatMap(libraryInWords),
+    ...libraries.flatMap(libraryInWords),
     '## Methods',
     methods.list,
     REPEAT,

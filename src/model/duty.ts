@@ -23,6 +23,7 @@ export const BREACHES = {
   'continuity:minority-renewal': { duty: 'heed a refusal', title: 'It renews on a minority of the servers, and works on' },
   'continuity:early-release': { duty: 'keep it', title: 'It deletes its own key while its holder is still at work' },
   'continuity:stopped-renewing': { duty: 'keep it', title: 'It stops renewing, although nothing is in its way' },
+  'continuity:shrinking-lease': { duty: 'keep it', title: 'Its renewals fall behind, until the lease runs out' },
   'residue:no-expiry': { duty: 'let go', title: 'It leaves a key that never expires' },
   'residue:still-renewed': { duty: 'let go', title: 'It goes on renewing a key that no holder uses' },
   'residue:abandoned-entry': { duty: 'let go', title: 'It leaves an entry behind that its session keeps alive' },

@@ -41,7 +41,7 @@ export interface Trial {
   readonly nodes?: readonly string[];
   /** A fault of the catalogue comes while the reply is held back. Without a fault, the trial only shows the lock's requests. */
   readonly fault?: RequestFault | FaultSpec;
-  /** Default: `moment`. In the phase `waiting` without a fault, how long the rival keeps the lock. */
+  /** Default: `moment`. Without a fault, how long the victim waits or holds. */
   readonly lasts?: TrialLength;
   /** Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its release. Default: `inside`. */
   readonly rival?: 'inside' | 'gone';

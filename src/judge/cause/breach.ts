@@ -11,6 +11,7 @@ const ENDS_A_LOCK: readonly BreachName[] = [
   'release:foreign-overwrite',
   'continuity:early-release',
   'continuity:stopped-renewing',
+  'continuity:shrinking-lease',
 ];
 
 export const isUngranted = ({ name }: Breach): boolean => BREACHES[name].duty === 'enter only on a grant';

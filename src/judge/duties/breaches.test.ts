@@ -114,6 +114,8 @@ describe('heed a refusal', () => {
 });
 
 describe('keep it', () => {
+  const renewedWith = (...leases: number[]) =>
+    leases.reduce((talk, ttl) => talk.wait(500).send('c1', 'renew', '1', { what: 'renewed', ttl }), new Talk().take('c1'));
   const secondHold = () => new Talk().take('c1').wait(300).send('c1', 'renew', '1', RENEWED).give('c1').take('c1');
   const afterLateRenewal = () => new Talk().take('c1').wait(1_000).change(EXPIRED).send('c1', 'renew', '0').give('c1').take('c1');
   const givenUp = (talk: Talk) => onEach(talk, THREE.slice(1), 'c1', 'DEL', '1', DELETED).lose('c1');
@@ -145,6 +147,9 @@ describe('keep it', () => {
       'continuity:stopped-renewing',
     ],
     ['it only looks at its key, in each hold', () => afterLateRenewal().wait(1_000).change(EXPIRED).send('c1', 'renew', '0').wait(1_000)],
+    ['its renewals fall behind', () => renewedWith(850, 700, 550, 400).wait(400).change(EXPIRED), 'continuity:shrinking-lease'],
+    ['one renewal was delayed', () => renewedWith(1_000, 1_000, 1_000, 400).wait(400).change(EXPIRED)],
+    ['it limits how long a hold lasts', () => renewedWith(1_000, 1_000, 1_000, 600, 100).wait(100).change(EXPIRED)],
     ['it never renews', () => new Talk().take('c1').give('c1').take('c1').wait(1_000).change(EXPIRED)],
   ]);
 });

@@ -1,5 +1,8 @@
 /** Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an earlier one. */
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
+import { nanos } from '../../model/time.ts';
 import type { Entry, Exchange } from './entries.ts';
 import { type Evidence, LAG, lastWrite, renewalsOf } from './evidence.ts';
 import { REACTION } from './heed-refusal.ts';
@@ -98,6 +101,42 @@ const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Acc
   return undefined;
 };
 
+/** So many renewals in a row show a trend. */
+const TREND = 3;
+
+/** A delayed renewal shortens the lease once, and a lock that limits its holds stops moving the expiry. Neither is this. */
+const shrinkingLease = ({ turn, entry, change }: Loss, evidence: Evidence): Accusation | undefined => {
+  const { asker, process, key, entered } = turn;
+  const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) => (write.ttl ? [{ write, left: nanos(write.ttl) }] : []));
+  const [first, last] = [writes[0], writes.at(-1)];
+  const hasRunOut = change.what === 'expired' || (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
+  if (!first || !last || writes.length <= TREND || !hasRunOut) return undefined;
+  const steps = writes.slice(1).map(({ write, left }, index) => {
+    const before = writes[index] ?? first;
+    return { passed: write.at - before.write.at, lost: before.left - left };
+  });
+  const trend = steps.slice(-TREND);
+  const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
+  // The key ran out before its next renewal was due.
+  const wasDueLater = last.left < Math.max(...trend.map(({ passed }) => passed)) && last.left < 0.8 * first.left;
+  const isUndisturbed =
+    evidence.faultsOn(process, entered.at, change.at).every(({ kind }) => effectsOf(kind).delaysLinks) &&
+    evidence.paused(process, entered.at, change.at) < (first.left - last.left) / 2;
+  if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
+  return {
+    name: 'continuity:shrinking-lease',
+    contenders: [asker],
+    key,
+    text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.left)} to ${span(0, last.left)} and ran out.`,
+    advice: 'Count each new expiry from the time of its renewal, not from the previous expiry.',
+    proof: [
+      ...enterLine(turn),
+      ...[first, ...writes.slice(-2)].map(({ write, left }) => changeLine(write, `${span(0, left)} left`)),
+      changeLine(change, 'the lock is lost'),
+    ],
+  };
+};
+
 export function* keepIt(evidence: Evidence, losses: readonly Loss[]): Generator<Accusation | undefined> {
-  for (const loss of losses) yield earlyRelease(loss, evidence) ?? stoppedRenewing(loss, evidence);
+  for (const loss of losses) yield shrinkingLease(loss, evidence) ?? earlyRelease(loss, evidence) ?? stoppedRenewing(loss, evidence);
 }

@@ -278,6 +278,11 @@ export const firstEnter = async (
         hint: 'Try it by itself first, on a server of its own.',
       },
     );
+  const change = bed.events.findLast((event) => event.type === 'change');
+  if (change?.type === 'change' && change.what === 'deleted' && bed.events.some(({ type }) => type === 'invoke'))
+    throw new InfrastructureError(`${name} set ${change.key}, deleted it again, and did not report that it has the lock`, {
+      hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
+    });
   const lastLine = bed.lastLineOf(FIRST_COPY);
   throw new InfrastructureError(
     `${name} did not report that it has the lock. ${lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`}`,

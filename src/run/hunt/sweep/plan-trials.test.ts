@@ -55,7 +55,8 @@ describe('the trials of a sweep', () => {
     (name) => {
       const lock = lockOf(name);
       const ground = groundOf(lock, undefined);
-      const trials = [...singleFaults(LEARNED, ground), ...furtherTrials(LEARNED, ground)];
+      const renewing = { ...LEARNED, renews: true };
+      const trials = [...singleFaults(renewing, ground), ...furtherTrials(renewing, ground)];
       expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);
       const story = storyOfTrials(trials, ground, false);
       expect(mistakesIn({ name: 'sweep', stories: { [ground.topology]: story } })).toEqual([]);

@@ -151,11 +151,25 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, ground: 
       }),
   );
 
+/** Far shorter than the time between two renewals. It adds up in a lock that counts on instant replies. */
+const mildLatency = ({ ttl }: LearnedLock): Pick<Trial, 'fault'> => ({
+  fault: { kind: 'latency', nodes: 'all', from: VICTIM, latency: Math.min(200, Math.max(5, Math.round(ttl / 20))) },
+});
+
+const LEASES_OF_LONG_HOLD = 8;
+const LONGEST_HOLD: Millis = 70_000;
+
+const longHold = (lock: LearnedLock, { ownWork }: HuntGround, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] =>
+  ownWork === undefined && lock.renews
+    ? [planned({ phase: 'holding', ...links, lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD) }, { isAlone: true })]
+    : [];
+
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
-const longWait = (lasts: Millis, lock: LearnedLock, { mayChangeTtl, ownWork }: HuntGround): PlannedTrial[] => {
+const longWait = (lasts: Millis, lock: LearnedLock, ground: HuntGround, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] => {
+  const { mayChangeTtl, ownWork } = ground;
   const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
   if (ownWork !== undefined || !(outlasts || mayChangeTtl)) return [];
-  return [planned({ phase: 'waiting', lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
+  return [planned({ phase: 'waiting', ...links, lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
 };
 
 /** There are few, and they are short, so they come early. */
@@ -168,6 +182,7 @@ export const singleFaults = (lock: LearnedLock, ground: HuntGround): PlannedTria
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return [
     ...longWait(16_000, lock, ground),
+    ...longHold(lock, ground, mildLatency(lock)),
     ...(ground.ownWork === undefined ? stops : []),
     ...(ground.cancels ? cancellations(lock, ground) : []),
     ...atEachRequest(SINGLE_FAULTS, lock, ground),
@@ -189,6 +204,8 @@ export const furtherTrials = (lock: LearnedLock, ground: HuntGround): PlannedTri
   const unreplicated = planned({ phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' }, { isAlone: true });
   return [
     ...longWait(70_000, lock, ground),
+    ...longWait(16_000, lock, ground, mildLatency(lock)),
+    ...longHold(lock, ground),
     ...(isReplicated ? [unreplicated] : []),
     ...onServers,
     ...atEachRequest(FURTHER_FAULTS, lock, ground),

@@ -13,8 +13,11 @@ const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'm
 export const phasesOn = ({ ownWork }: HuntGround): readonly LockPhase[] =>
   ownWork === undefined ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing'] : ['working'];
 
-export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean =>
-  typeof fault === 'object' && !effectsOf(fault.kind).hitsContender && !effectsOf(fault.kind).cancels;
+export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
+  if (typeof fault !== 'object') return false;
+  const { hitsContender, cancels, delaysLinks } = effectsOf(fault.kind);
+  return !(hitsContender || cancels || delaysLinks);
+};
 
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
 export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGround, renews: boolean): Story => {

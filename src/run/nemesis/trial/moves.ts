@@ -75,18 +75,18 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
 
     async play(trial) {
       const { phase, lasts, fault } = trial;
+      const askedLength = fault === undefined && typeof lasts === 'number' ? lasts : undefined;
       if (phase === 'holding') {
         const renewals = cast.count('renewals', VICTIM);
-        const hasShownAll = (): boolean => fault === undefined && cast.count('renewals', VICTIM) > renewals;
-        await cast.until(() => !cast.is(VICTIM, 'inside') || hasShownAll(), LAST_RENEWAL * ttl);
+        const hasShownAll = (): boolean => (fault ?? askedLength) === undefined && cast.count('renewals', VICTIM) > renewals;
+        await cast.until(() => !cast.is(VICTIM, 'inside') || hasShownAll(), askedLength ?? LAST_RENEWAL * ttl);
       } else if (phase === 'releasing') {
         await cast.leave(VICTIM);
         await cast.until(() => cast.is(VICTIM, 'idle'), aftermath.patience);
       } else {
         await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(VICTIM, 'once'));
         const usualWait = stay(Math.min(LAST_RENEWAL * ttl, trial.heartbeat ? ttl : FIRST_REQUESTS));
-        const wait = fault === undefined && typeof lasts === 'number' ? lasts : usualWait;
-        await cast.until(isVictimDone, phase === 'waiting' ? wait : aftermath.patience);
+        await cast.until(isVictimDone, phase === 'waiting' ? (askedLength ?? usualWait) : aftermath.patience);
       }
       // Some requests, such as the end of a subscription, come after the call has returned.
       await pause(SENT, signal);
@@ -95,7 +95,8 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
     async duringFault(trial) {
       const { phase, lasts = 'moment', rival } = trial;
       if (lasts === 'moment') return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
-      const holderStays = phase === 'waiting' && aftermath.renews && rival !== 'gone';
+      const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
+      const holderStays = phase === 'waiting' && canStay && rival !== 'gone';
       if (!holderStays) await cast.leave(rivalOf(trial));
       else if (names.includes(FOLLOWER)) await cast.ask(FOLLOWER);
       if (lasts === 'timeouts') await cast.until(isVictimDone, TIMEOUTS);
