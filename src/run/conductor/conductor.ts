@@ -1,5 +1,6 @@
 /** Conducts one run, from its plan to a finished history: starts servers and contenders, and runs the story. */
 
+import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isSelfDriven } from '../../model/custom-lock.ts';
@@ -77,6 +78,8 @@ export class Conductor implements Disposable {
 
   constructor(options: ConductorOptions) {
     this.#options = { ...options, signal: AbortSignal.any([options.signal, this.#failure.signal]) };
+    // Each contender's start listens to it. Node.js would warn of a leak at eleven.
+    setMaxListeners(0, this.#options.signal);
     const { folder, clock, plan, compose, deployment, progress } = options;
     this.#servers = withUsersServers(planCluster(compose, clusterRequirements(plan)), deployment);
     const { nodes, externalNodes } = this.#servers;
