@@ -1,6 +1,7 @@
 /**
  * Finds attempts that failed because servers without a fault did not answer in time. Either the machine was too slow or the lock's timeout is too short.
- * Since the two cannot be told apart, such attempts are no evidence of a standstill.
+ * Since the two cannot be told apart, such attempts are no evidence of a standstill. A built-in lock reports its timeouts. For any other lock, the tap
+ * shows them: the client closes its connection before the reply.
  */
 
 import type { RunState } from '../../../history/run-state.ts';
@@ -14,9 +15,29 @@ const ATTEMPTS_REMEMBERED = 10_000;
 /** The reason why a standstill in such a time does not count. */
 export const SILENCE = 'most attempts were not answered in time, by servers that no fault had touched';
 
+interface Outcome {
+  readonly at: Nanos;
+  readonly dueToSilence: boolean;
+}
+
+const remember = (outcomes: Outcome[], outcome: Outcome): void => {
+  outcomes.push(outcome);
+  if (outcomes.length >= 2 * ATTEMPTS_REMEMBERED) outcomes.splice(0, ATTEMPTS_REMEMBERED);
+};
+
+const wereMostSilent = (outcomes: readonly Outcome[], from: Nanos, to: Nanos): boolean => {
+  const within = outcomes.filter(({ at }) => at >= from && at <= to);
+  return 2 * within.filter(({ dueToSilence }) => dueToSilence).length > within.length;
+};
+
+const connectionOf = ({ by, node, connection }: EventOf<'request' | 'reply' | 'connection'>): string => `${by} ${node} ${connection}`;
+
 export class SilentServers {
   readonly #run: RunState;
-  readonly #attempts: { readonly at: Nanos; readonly dueToSilence: boolean }[] = [];
+  readonly #attempts: Outcome[] = [];
+  readonly #requests: Outcome[] = [];
+  /** By connection: when the request was sent that waits for its reply. */
+  readonly #pending = new Map<string, Nanos>();
 
   constructor(run: RunState) {
     this.#run = run;
@@ -25,6 +46,13 @@ export class SilentServers {
   readonly on: Handlers = {
     'fail acquire': (event) => this.#refused(event),
     'info acquire': (event) => this.#refused(event),
+    request: (event) => {
+      if (!event.listens) this.#pending.set(connectionOf(event), event.at);
+    },
+    reply: (event) => this.#settled(event),
+    connection: (event) => {
+      if (event.state === 'closed') this.#settled(event);
+    },
   };
 
   #refused({ at, answers = [] }: EventOf<'fail' | 'info'>): void {
@@ -32,13 +60,24 @@ export class SilentServers {
     // A fault may have broken the lock's connection, which the lock must restore by itself.
     const wasHit = (node: string): boolean => faults.all.some((fault) => servers.hitBy(fault).includes(node));
     const silent = answers.filter(({ node, said }) => said === 'timeout' && !wasHit(node));
-    this.#attempts.push({ at, dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded });
-    if (this.#attempts.length >= 2 * ATTEMPTS_REMEMBERED) this.#attempts.splice(0, ATTEMPTS_REMEMBERED);
+    remember(this.#attempts, { at, dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded });
+  }
+
+  #settled(event: EventOf<'reply' | 'connection'>): void {
+    const { faults, servers } = this.#run;
+    const sentAt = this.#pending.get(connectionOf(event));
+    if (sentAt === undefined) return;
+    this.#pending.delete(connectionOf(event));
+    const isAbandoned = event.type === 'connection';
+    if (isAbandoned && faults.all.some((fault) => fault.healedAt >= sentAt && servers.hitBy(fault).includes(event.node))) return;
+    remember(this.#requests, { at: event.at, dueToSilence: isAbandoned });
   }
 
   /** Whether most failed attempts between `from` and `to` were due to silent servers. */
   most(from: Nanos, to: Nanos): boolean {
-    const attempts = this.#attempts.filter(({ at }) => at >= from && at <= to);
-    return 2 * attempts.filter(({ dueToSilence }) => dueToSilence).length > attempts.length;
+    // A lock that hangs after one timeout has no excuse, so the timeouts must go on.
+    const halfway = (from + to) / 2;
+    const keptTimingOut = wereMostSilent(this.#requests, from, halfway) && wereMostSilent(this.#requests, halfway, to);
+    return keptTimingOut || wereMostSilent(this.#attempts, from, to);
   }
 }

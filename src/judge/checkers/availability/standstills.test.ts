@@ -132,6 +132,19 @@ describe('a standstill', () => {
     expect(check(asks(silent(new HistoryBuilder().turn('c1'), 2), 8, 'c2').turn('c1')).verdict).toBe('fail');
   });
 
+  it.each([
+    ['all', 8, 'inconclusive'],
+    ['only its first', 1, 'fail'],
+  ])('is judged by the tap where a program gives up %s requests before their reply', (_, timeouts, verdict) => {
+    const story = new HistoryBuilder().turn('c1');
+    for (let id = 1; id <= 8; id += 1) {
+      const where = { by: 'c2', node: 'redis-1', connection: id };
+      if (id <= timeouts) story.line('tap', { type: 'request', ...where, id, topic: 'other', text: 'HELLO', shape: 'HELLO' });
+      asks(story, 1, 'c2').line('tap', { type: 'connection', ...where, state: 'closed' });
+    }
+    expect(check(story.turn('c1')).verdict).toBe(verdict);
+  });
+
   it('is none where nobody asks: kept at a gate, resting, or not running', () => {
     const keptWaiting = asks(new HistoryBuilder().turn('c1'), 1, 'c2').line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
     expect(check(keptWaiting.wait(9_000).refused('c2').turn('c2')).verdict).toBe('pass');
