@@ -36,6 +36,8 @@ export const isMutex = (contract: Contract): boolean => Object.values(contract).
 /** Whether a second holder is always a violation. Only then does the value of the lock's key identify its holder. */
 export const hasOneHolder = ({ permits, readWrite, oncePer }: Contract = MUTEX): boolean => !permits && !readWrite && !oncePer;
 
+export const CLAIM_FIELDS: readonly string[] = ['permits', 'shared'] satisfies (keyof StatedClaim)[];
+
 /** The parts of a contract that a program or module states by itself: `permits=3`, `shared`. @returns the invalid detail, if there is one */
 export const statedClaim = ({ permits, shared }: Readonly<Record<string, unknown>>): StatedClaim | string => {
   const count = Number(permits ?? 1);

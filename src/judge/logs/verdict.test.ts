@@ -264,6 +264,18 @@ it('takes as many as are allowed for one', async () => {
   expect((await verdictOnLines(log('a+ b+ c+ a- b- c-'), { permits: 2 })).exitCode).toBe(1);
 });
 
+it.each([
+  [0, 'r1+ r2+ r1- r2- w+ w-'],
+  [1, 'r1+ w+ r1- w-'],
+  [1, 'w+ r1+ r1- w-'],
+])('lets readers be inside together, and a writer only alone: exit %i for %s', async (exitCode, steps) => {
+  const lines = steps.split(' ').map((step) => {
+    const [who, isEnter] = [step.slice(0, -1), step.endsWith('+')];
+    return JSON.stringify({ who, type: isEnter ? 'enter' : 'exit', key: 'orders', ...(isEnter && who !== 'w' && { shared: true }) });
+  });
+  expect((await verdictOnLines(lines)).exitCode).toBe(exitCode);
+});
+
 it('passes the starts of one worker only if the user says that there is no other', async () => {
   const log = [0, 1].map((day) => `beat-1 | ${isoDate(NOON + 86_400_000 * day)} Scheduler: Sending due task mail (shop.mail)`);
   expect(await answerOn([log], { oncePer: parsePeriod('1d') })).toMatch(/^3: These logs show only one process/);

@@ -5,7 +5,7 @@ import type { Nanos } from '../../../model/time.ts';
  * `left`: an `exit` that may come after the worker has left already. `extend`: the lease was prolonged. `undo`: the last `enter` never happened.
  * `interrupt`: the worker's lines are unusable, so its open holds have no known end. `abandon`: one hold has no known end.
  * `releasing`: an `exit` that a second one may confirm. `vague-enter`, `vague-exit`: the line may be about something else.
- * `holds` and `refused`: as in `Change`. `failed`: as `releasing`, and the job may run again.
+ * `holds` and `refused`: as in `Change`. `failed`: as `releasing`, and the job may run again. `enter-shared`: the `enter` of a reader.
  */
 export const EVENT_TYPES = [
   'enter',
@@ -22,6 +22,7 @@ export const EVENT_TYPES = [
   'holds',
   'refused',
   'failed',
+  'enter-shared',
 ] as const;
 export type LogEventType = (typeof EVENT_TYPES)[number];
 

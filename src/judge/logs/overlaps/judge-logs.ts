@@ -161,7 +161,7 @@ const judgeBy = async (
   const finder = new OverlapFinder({
     chronology,
     hasNames: readings.some(({ roles }) => roles.some(({ key }) => key !== undefined)),
-    permitsOf: (key) => Math.max(permits, ...events.map((log) => log.facts.permits.get(key) ?? 1)),
+    contractOf: (key) => ({ permits: Math.max(permits, ...events.map((log) => log.facts.permits.get(key) ?? 1)) }),
     ...(ttl !== undefined && { ttl }),
   });
   const hasResults = readings[0]?.wording.sources.some(({ logsResults }) => logsResults);
@@ -174,7 +174,9 @@ const judgeBy = async (
   const span: { first?: LogLine; last?: LogLine } = {};
   await mergeEvents(
     events.map((log) => log.batches()),
-    (type, worker, key, line, until) => {
+    (stated, worker, key, line, until) => {
+      const shared = stated === 'enter-shared';
+      const type = shared ? 'enter' : stated;
       deliveries?.see(type, worker, key, line);
       const who = runs ? runs.nameOf(type, key) : worker;
       if (who === undefined) return;
@@ -188,7 +190,7 @@ const judgeBy = async (
       span.first ??= line;
       span.last = line;
       if (hasResults && type !== 'enter') return;
-      finder.see(type, who, key, line, until);
+      finder.see(type, who, key, line, until, shared);
       repeats?.see(type, who, key, line);
     },
   );

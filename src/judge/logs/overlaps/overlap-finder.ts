@@ -2,6 +2,7 @@
  * Finds holds of one lock that overlapped. It takes events in the order of their lines or times, and remembers only who is inside, so that memory
  * does not grow with the length of a log.
  */
+import { blockersOf, type Contract, conflicts, permitsFor } from '../../../model/contract.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { LogEventType } from '../events/event-columns.ts';
 import type { Chronology, LogLine } from '../time/chronology.ts';
@@ -54,6 +55,7 @@ export interface Handover {
 interface OpenHold {
   readonly who: string;
   readonly key: string;
+  readonly shared: boolean;
   readonly enter: LogLine;
   leaseEnd: Nanos;
   /** The last line that shows it inside. */
@@ -96,8 +98,7 @@ const KEYS_KEPT = 50_000;
 
 export interface OverlapFinderOptions {
   readonly chronology: Chronology;
-  /** How many may be inside at once. */
-  readonly permitsOf: (key: string) => number;
+  readonly contractOf: (key: string) => Contract;
   /** The log names its locks. */
   readonly hasNames: boolean;
   /** How long a lease lasts, if the log does not say. */
@@ -123,8 +124,9 @@ export class OverlapFinder {
   longest: LoggedOverlap | undefined;
   closest: Handover | undefined;
   holds = 0;
-  /** Two workers have had the same lock, one after the other or at once. */
+  /** Two workers have had the same lock, one after the other or at once, and not both as readers. */
   wasShared = false;
+  hasReaders = false;
   /** The first lock that was taken again after an exit that was no failure. */
   retaken: string | undefined;
   /** Lines that say that somebody left, or was still inside. */
@@ -147,7 +149,7 @@ export class OverlapFinder {
     return [...drawn, ...[...others].flatMap(([enter, hold]) => (isDrawn.has(enter) ? [] : hold))];
   }
 
-  see(type: LogEventType, who: string, named: string, line: LogLine, until: Nanos): void {
+  see(type: LogEventType, who: string, named: string, line: LogLine, until: Nanos, shared: boolean): void {
     if (this.#keys.size > this.#mostKeys) this.#forgetIdleKeys();
     const taken = named === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
     const key = taken ?? named;
@@ -155,7 +157,7 @@ export class OverlapFinder {
     // A second line about the same grant, without the lock's name.
     if (type === 'enter' && taken !== undefined) return;
     if (type === 'failed') state.hasFailed = true;
-    if (type === 'enter') this.#enter(state, who, key, line, until);
+    if (type === 'enter') this.#enter(state, who, key, line, until, shared);
     else if (type === 'exit' || type === 'left' || type === 'releasing') this.#exit(state, who, key, line, type);
     else if (type === 'failed') this.#exit(state, who, key, line, 'releasing');
     else if (type === 'holds' || type === 'inside') this.#stillHolds(state, { who, key, line }, type);
@@ -173,7 +175,7 @@ export class OverlapFinder {
     if (own) {
       own.seen = line;
       this.exits += 1;
-    } else if (type === 'holds') this.#enter(state, who, key, line, Number.POSITIVE_INFINITY);
+    } else if (type === 'holds') this.#enter(state, who, key, line, Number.POSITIVE_INFINITY, false);
     else if (other && !state.entersAtExit.has(who)) this.#add('unseen', [{ who, key, exit: line }, logged(other)]);
   }
 
@@ -192,7 +194,7 @@ export class OverlapFinder {
 
   seeVague(type: 'vague-enter' | 'vague-exit', who: string, key: string, line: LogLine): void {
     if ((this.#vague?.meetings.size ?? 0) > KEYS_KEPT) this.#doubtVagueHolds();
-    this.#vague ??= new VagueHolds(this.#options.permitsOf);
+    this.#vague ??= new VagueHolds(this.#options.contractOf);
     if (type === 'vague-exit') this.#vague.exit(who, key, line);
     else this.#vague.enter({ who, key, enter: line }, this.#keys.get(key)?.open ?? []);
   }
@@ -236,7 +238,7 @@ export class OverlapFinder {
     return this.#chronology.by === 'at' && before !== undefined && before.log !== line.log && before.at === line.at;
   }
 
-  #enter(state: KeyState, who: string, key: string, line: LogLine, until: Nanos): void {
+  #enter(state: KeyState, who: string, key: string, line: LogLine, until: Nanos, shared: boolean): void {
     const own = state.open.find((open) => open.who === who);
     if (this.#isRepeated(own?.enter, line)) return;
     const { ttl } = this.#options;
@@ -244,6 +246,7 @@ export class OverlapFinder {
     const hold: OpenHold = {
       who,
       key,
+      shared,
       enter: line,
       leaseEnd,
       seen: line,
@@ -253,6 +256,7 @@ export class OverlapFinder {
       encounters: undefined,
     };
     this.holds += 1;
+    this.hasReaders ||= shared;
     this.#draw(hold);
     if (own) {
       this.#doubt('twice', [own, hold]);
@@ -262,8 +266,9 @@ export class OverlapFinder {
     const { latest } = state;
     if (latest && !state.hasFailed) this.retaken ??= key;
     state.hasFailed = false;
-    this.wasShared ||= others !== undefined || (latest !== undefined && latest.who !== who);
-    if (latest?.exit && latest.who !== who) {
+    const isHandover = latest !== undefined && latest.who !== who && conflicts(latest, hold);
+    this.wasShared ||= isHandover || others?.some((other) => conflicts(other, hold)) === true;
+    if (isHandover && latest.exit) {
       if (this.#chronology.isTie(latest.exit, line)) this.#doubt('coarse', [latest, hold]);
       else if (!others) this.#handOver(latest, latest.exit, hold);
     }
@@ -271,7 +276,8 @@ export class OverlapFinder {
     state.open.push(hold);
     this.#vague?.granted(hold, state.open);
     state.enters += 1;
-    if (others && others.length >= this.#options.permitsOf(key)) this.#meet(hold, others);
+    const blockers = others && blockersOf(this.#options.contractOf(key), hold, others);
+    if (blockers?.length) this.#meet(hold, blockers);
   }
 
   #draw(hold: OpenHold): void {
@@ -338,17 +344,17 @@ export class OverlapFinder {
 
   #conclude({ later, others }: Encounter): void {
     if (later.isUndone) return;
-    const permits = this.#options.permitsOf(later.key);
+    const contract = this.#options.contractOf(later.key);
     const real = others.filter(({ isUndone }) => !isUndone);
     const certain = real.filter(
       (other) => this.#chronology.isBefore(later.enter, other.seen) && this.#chronology.isBefore(other.enter, later.seen),
     );
-    if (certain.length >= permits) {
-      if (permits === 1) for (const other of certain) this.#addOverlap([other, later]);
+    if (blockersOf(contract, later, certain).length > 0) {
+      if (permitsFor(contract, later) === 1) for (const other of certain) this.#addOverlap([other, later]);
       else this.#addOverlap([...certain, later]);
       return;
     }
-    if (real.length < permits) return;
+    if (blockersOf(contract, later, real).length === 0) return;
     const unended = real.find(({ exit }) => !exit);
     this.#doubt(unended ? 'no-exit' : 'close', [unended ?? real[0] ?? later, later]);
   }

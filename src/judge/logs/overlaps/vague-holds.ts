@@ -2,9 +2,10 @@
  * Pairs lines that name a lock in other words than its events do, such as `took orders` and `freed orders`. Such a pair proves no overlap. It
  * prevents a pass if it would be one.
  */
+import { blockersOf, type Claim, type Contract } from '../../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
-interface Entry {
+interface Entry extends Claim {
   readonly who: string;
   readonly key: string;
   readonly enter: LogLine;
@@ -16,13 +17,13 @@ type Meeting = readonly [vague: Entry & { readonly exit: LogLine }, other: Entry
 const [KEYS_KEPT, WORKERS_KEPT] = [10_000, 100];
 
 export class VagueHolds {
-  readonly #permitsOf: (key: string) => number;
+  readonly #contractOf: (key: string) => Contract;
   #open = new Map<string, { readonly entry: Entry; met?: Entry | undefined }[]>();
   /** By name: the first pair that met another holder. The name may turn out not to be that of a lock. */
   readonly meetings = new Map<string, Meeting>();
 
-  constructor(permitsOf: (key: string) => number) {
-    this.#permitsOf = permitsOf;
+  constructor(contractOf: (key: string) => Contract) {
+    this.#contractOf = contractOf;
   }
 
   /** `holders`: the workers that certainly have this lock. Their vague lines describe their work. */
@@ -48,8 +49,9 @@ export class VagueHolds {
 
   #meet(key: string, holders: readonly Entry[]): void {
     const open = this.#open.get(key);
-    if (!open || open.length + holders.length <= this.#permitsOf(key)) return;
-    for (const hold of open) hold.met ??= holders[0] ?? open.find((other) => other !== hold)?.entry;
+    if (!open) return;
+    const everyone = [...holders, ...open.map(({ entry }) => entry)];
+    for (const hold of open) hold.met ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
   }
 
   #take(who: string, key: string) {

@@ -3,6 +3,7 @@
  * other line on.
  */
 import type { LineEnd } from '../../../history/lines.ts';
+import { CLAIM_FIELDS } from '../../../model/contract.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { EVENT_TYPES } from '../events/event-columns.ts';
 import { Names } from '../events/names.ts';
@@ -33,7 +34,7 @@ export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined && who.length === 1 && [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
 
 /** Fields that change what a lock event means. They may first appear long after the sample. */
-const QUALIFIERS = [...OUTCOMES, 'permits'];
+const QUALIFIERS = [...OUTCOMES, ...CLAIM_FIELDS];
 const QUALIFIER_IN_TEXT = new RegExp(`\\b(?:${QUALIFIERS.join('|')})=`, 'i');
 
 /** In place of the type of an event. */

@@ -2,6 +2,7 @@
 
 import type { EachLine } from '../../../history/lines.ts';
 import { parseObject } from '../../../history/parse-object.ts';
+import { CLAIM_FIELDS, statedClaim } from '../../../model/contract.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { LogEventType } from '../events/event-columns.ts';
 import { type EventBatch, type LateLine, TimeOrder } from '../events/time-order.ts';
@@ -179,7 +180,7 @@ export class LogEvents implements LogStream {
       format !== 'records' ||
       roles.length > 1 ||
       layout !== 'lines' ||
-      fields.some((field) => field === 'permits' || isOutcome(field)) ||
+      fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field)) ||
       !isFlat(first)
     )
       return reader;
@@ -274,14 +275,21 @@ export class LogEvents implements LogStream {
     const { type, who, key, time } = event;
     // Such a line only ends a hold early. A library beside the source may write it with another kind of time, or with none.
     if (this.#reading.wording.plainLocks && OPTIONAL.includes(type) && this.#times.read(time ?? '')?.epoch !== this.#reading.epoch) return;
-    const permits = Number(record['permits'] ?? 1);
-    if (type === 'enter' && permits > 1) this.permits.set(key, permits);
+    const stated = type === 'enter' ? this.#noteClaim(record, key) : type;
     const at = time === undefined ? undefined : this.#timeIn(time);
     this.#noteTime(line, at !== undefined);
     this.#matched += 1;
     if (this.#hasRestarted(event, record, at ?? 0)) this.#order.add({ type: 'abandon', who, key, line, at: at ?? 0 });
-    for (const name of itemsOf(record, key)) this.#order.add({ type, who, key: name, line, at: at ?? 0 });
+    for (const name of itemsOf(record, key)) this.#order.add({ type: stated, who, key: name, line, at: at ?? 0 });
   };
+
+  /** @returns the type of this `enter` */
+  #noteClaim(record: LogRecord, key: string): LogEventType {
+    const claim = statedClaim(record);
+    if (typeof claim === 'string') return 'enter';
+    if (claim.permits) this.permits.set(key, claim.permits);
+    return claim.shared ? 'enter-shared' : 'enter';
+  }
 }
 
 const OPTIONAL: readonly LogEventType[] = ['left', 'refused'];

@@ -340,11 +340,16 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
       'Overlaps were not looked for: no line says when the work ended (--exit).',
     ];
   return [
-    `${plural(finder.holds, 'hold')}, and never ${judged.permits === 1 ? 'two' : `more than ${judged.permits}`} at once${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
+    `${plural(finder.holds, 'hold')}, and never ${forbiddenInWords(judged)}${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
     ...limits,
     ...(finder.wasShared || haveRivals || only ? [] : ['No two workers had the same lock.']),
     ...(words.closest === undefined ? [] : [words.closest]),
     ...assumptionsOf(judged),
     'That is no proof that the lock is safe: these logs show what happened, and not what can happen.',
   ];
+};
+
+const forbiddenInWords = ({ finder, permits }: JudgedLogs): string => {
+  if (permits > 1) return `more than ${permits} at once`;
+  return finder.hasReaders ? 'a writer beside another holder' : 'two at once';
 };
