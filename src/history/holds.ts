@@ -196,6 +196,9 @@ export class Holds {
         return undefined;
       case 'observed':
         return this.#observed(event);
+      case 'change':
+        this.#keys.get(event.key)?.owners.changed(event);
+        return undefined;
       case 'milestone':
         if (event.what === 'promoted' && event.node !== undefined)
           for (const { owners } of this.#keys.values()) owners.promoted(event.node, event.at);

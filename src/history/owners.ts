@@ -1,6 +1,6 @@
 /** Tracks the owner of the key on each node from the nodes' answers, and finds contenders that removed or extended another's key. */
 import type { EventOf, Outcome } from '../model/event.ts';
-import { incarnationOf } from '../model/life.ts';
+import { incarnationOf, processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import { type Grant, hasEnded, type Theft } from './grant.ts';
 
@@ -17,6 +17,8 @@ const answeredAt = ({ answers = [] }: PendingAttempt, node: string, sharesKey: S
 
 export class Owners {
   readonly #byNode = new Map<string, PendingAttempt>();
+  /** By node and contender: when the tap last saw it delete the key. */
+  readonly #deletions = new Map<string, Map<string, Nanos>>();
   readonly #isReplicatedQuorum: boolean;
   readonly #sharesKey: SharesKey;
 
@@ -50,6 +52,18 @@ export class Owners {
     }
   }
 
+  changed({ what, by, node = '', at }: EventOf<'change'>): void {
+    if (what !== 'deleted' || by === undefined) return;
+    const slot = this.#slotOf(node);
+    this.#deletions.set(slot, (this.#deletions.get(slot) ?? new Map<string, Nanos>()).set(by, at));
+  }
+
+  /** The answer to a custom lock's release only says that the key went meanwhile. The tap may have seen another contender delete it. */
+  #wasDeletedByOthers({ f, writer }: Outcome, node: string, since: Nanos): boolean {
+    const deleters = [...(this.#deletions.get(this.#slotOf(node)) ?? [])].flatMap(([by, at]) => (at >= since ? by : []));
+    return f === 'release' && deleters.length > 0 && !deleters.includes(processOf(writer));
+  }
+
   /** Whether no node has the key of a grant that may still run. */
   haveEnded(moment: Nanos): boolean {
     for (const attempt of this.#byNode.values()) if (isGrant(attempt) && !hasEnded(attempt, moment)) return false;
@@ -69,7 +83,7 @@ export class Owners {
       const grantedAt = answeredAt(owner, node, this.#sharesKey);
       const leaseEnd = leaseEndOn(node, owner, this.#sharesKey);
       const heldThroughout = grantedAt < sentAt && leaseEnd > at && (owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at;
-      if (!heldThroughout) continue;
+      if (!heldThroughout || this.#wasDeletedByOthers(event, node, sentAt)) continue;
       const theft: Theft = { owner, node, by: incarnationOf(event), at, line };
       owner.thefts.push(theft);
       stolen.push(theft);

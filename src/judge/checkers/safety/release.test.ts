@@ -34,6 +34,17 @@ describe('release', () => {
     expect(check(releaseAround(false))).toMatchObject({ verdict: 'fail', values: { thefts: 1 } });
   });
 
+  it.each([
+    ['pass', 'c2'],
+    ['fail', 'c1'],
+  ])('is %s for the release of c1 if the tap saw %s delete the key', (verdict, by) => {
+    const story = new HistoryBuilder({ ttl: 10_000 }).acquireAndEnter('c2', { nodes: ['redis-1'] }).wait(5);
+    const op = story.invoke('c1', 'release', { token: '' });
+    story.line('tap', { type: 'change', node: 'redis-1', key: KEY, what: 'deleted', by });
+    story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    expect(check(story).verdict).toBe(verdict);
+  });
+
   it('fails also where all give the lock the same token', () => {
     const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c1', { nodes: ['redis-1'], token: '1' });
     const late = story.acquire('c2', { token: '1' }).invoke('c2', 'release', { token: '1' });
