@@ -114,6 +114,14 @@ it('a program whose first lease ends before its key can be seen, as on a busy ma
   expectRuns(JSON.parse(stdout).runs, [{ verdict: 'holds', exitCode: 0 }]);
 });
 
+it('a reentrant program whose inner release frees the lock is run, and is not safe', async () => {
+  const innerRelease = 'redis-cli -u "$REDIS_URL" del orders';
+  const script = `while true; do echo "try orders"; read x; until ${SET}; do sleep 0.01; done; ${innerRelease}; echo "enter orders"; read x; done`;
+  const { code, stdout, stderr } = await runProgram(script, '--reentrant', '--json');
+  expect(code, stderr).toBe(1);
+  expectRuns(JSON.parse(stdout).runs, [{ verdict: 'violated', exitCode: 1 }]);
+});
+
 it('a program that does not renew its lease: a scenario about renewal is skipped, or refused if it is the only one', async () => {
   const take = 'until redis-cli -u "$REDIS_URL" set orders $$ NX PX "$LOCK_TTL_MS" | grep -q OK; do sleep 0.01; done';
   const script = `while true; do echo "try orders"; read x; ${take}; echo "enter orders"; read x; redis-cli -u "$REDIS_URL" del orders; done`;

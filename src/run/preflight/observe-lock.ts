@@ -27,6 +27,7 @@ import {
   leaseOfSession,
   noKeyFound,
   RELEASE_LIMIT,
+  releasedBeforeEnter,
   releasedKeys,
   valueIn,
 } from './observed-keys.ts';
@@ -94,6 +95,8 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
       const traits = await observeJob(bed, name, on, enter, options.contract);
       return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
     }
+    const broken = options.contract?.reentrant && (await inspectInnerRelease(bed, name, before, enter, options));
+    if (broken) return { customLock: { source, on, traits: broken }, servers: await servers.serversInUse(broken.key) };
     const hold = await inspectFirstHold(bed, name, on, before, enter, options);
     const traits = hold.reported.contract?.oncePer
       ? await inspectPeriodicHold(bed, name, hold)
@@ -147,6 +150,27 @@ interface FirstHold {
   readonly acquireTime: Millis;
 }
 
+/**
+ * The traits of a reentrant lock whose inner release has removed its key. That breaks the promise under test, so a run must judge it, and the preflight
+ * must not refuse it. Undefined if the copy still has a key.
+ */
+const inspectInnerRelease = async (
+  bed: PreflightBed,
+  name: string,
+  before: Keys,
+  enter: EventOf<'enter'>,
+  { contract }: PreflightOptions,
+): Promise<LockTraits | undefined> => {
+  if (changedKeys(before, await bed.servers.keys()).length > 0) return undefined;
+  await bed.rest(UNGATED_HOLD);
+  if (bed.events.some(isExit)) return undefined;
+  const reported = await reportedTraits(bed.contenders, name, contract);
+  const released = releasedBeforeEnter(reported.word, bed.events, enter);
+  return released && { ...reported, ...released, sameValue: false, fenced: false };
+};
+
+const changedKeys = (before: Keys, now: Keys): string[] => [...now.keys()].filter((key) => valueIn(before, key) !== valueIn(now, key));
+
 /** On a busy machine, a short lease may end before its key is seen. */
 const MOST_HOLDS = 3;
 
@@ -167,13 +191,12 @@ const inspectFirstHold = async (
   await bed.rest(UNGATED_HOLD);
   let reported = await reportedTraits(contenders, name, stated);
   const { word } = reported;
-  const newKeysIn = (keys: Keys): string[] => [...keys.keys()].filter((key) => valueIn(before, key) !== valueIn(keys, key));
-  let newKeys = newKeysIn(held);
+  let newKeys = changedKeys(before, held);
   // Servers may report late that a lease has ended.
   for (let holds = 1; holds < MOST_HOLDS && newKeys.length === 0 && hasExpired(word, await servers.keyEvents()); holds += 1) {
     await endHold(bed, name, word);
     held = await holdAgain(bed);
-    newKeys = newKeysIn(held);
+    newKeys = changedKeys(before, held);
   }
   if (newKeys.length > 0) bed.startSecondCopy();
   await endHold(bed, name, word);

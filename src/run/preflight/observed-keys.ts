@@ -2,7 +2,7 @@
 import { type LockTraits, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
-import { FOR_EVER } from '../../model/event.ts';
+import { type EventOf, FOR_EVER, type HistoryEvent } from '../../model/event.ts';
 import { type Millis, nanos } from '../../model/time.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -59,9 +59,24 @@ export const keyGoneBeforeEnter = (name: string, word: string, events: EventsByN
   return (
     removal &&
     new UsageError(`${name} printed \`enter ${word}\` after its key ${removal.key} on ${removal.node} had ${removal.how}`, {
-      hint: 'Does something release the lock early, such as an inner function, or is its lease too short?',
+      hint: 'Is its lease too short, or does an inner function release the lock? Test a lock that its holder takes twice with --reentrant.',
     })
   );
+};
+
+/** The key and lease of a lock that the copy itself removed before it entered. Undefined if the tap saw no such removal. */
+export const releasedBeforeEnter = (
+  word: string,
+  events: readonly HistoryEvent[],
+  enter: EventOf<'enter'>,
+): Pick<LockTraits, 'key' | 'ownTtl'> | undefined => {
+  // A change may be written late, and its request never is.
+  const requests = new Set(events.flatMap((event) => (event.type === 'request' && event.at <= enter.at ? event.id : [])));
+  const changes = events.flatMap((event) => (event.type === 'change' && requests.has(event.request ?? -1) ? event : []));
+  const removed = changes.flatMap(({ key, what }) => (what === 'deleted' ? key : []));
+  const key = removed.findLast((name) => name.includes(word)) ?? removed.at(-1);
+  if (key === undefined) return undefined;
+  return { key, ...roundedLease(Math.max(...changes.map((change) => (change.key === key ? (change.ttl ?? -1) : -1)))) };
 };
 
 /** The first keys for which the condition comes true. Empty where that takes too long. */
@@ -87,11 +102,13 @@ export const removedKeys = (bed: PreflightBed, keys: readonly string[]): Promise
   firstKeys(bed, keys, (now, key) => !now.has(key));
 
 /** The servers show what is left of a lease a moment after the grant. Libraries use round numbers, so the lease is rounded up to 100 ms. */
-export const leaseOf = (snapshots: readonly Keys[], key: string): Pick<LockTraits, 'ownTtl'> => {
-  const longest = Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease)));
+const roundedLease = (longest: Millis): Pick<LockTraits, 'ownTtl'> => {
   if (longest < 0) return { ownTtl: null };
   return longest <= PREFLIGHT_TTL && longest > PREFLIGHT_TTL - 900 ? {} : { ownTtl: Math.ceil(longest / 100) * 100 };
 };
+
+export const leaseOf = (snapshots: readonly Keys[], key: string): Pick<LockTraits, 'ownTtl'> =>
+  roundedLease(Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease))));
 
 /** A holder that renews its session does so before this share of the session's time is over. */
 const RENEWAL_SHARE = 0.75;
