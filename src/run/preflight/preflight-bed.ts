@@ -7,6 +7,7 @@ import type { Source } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
+import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { Workload } from '../../model/scenario.ts';
 import { LISTEN, serviceOutputOf } from '../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../model/time.ts';
@@ -268,8 +269,11 @@ export class PreflightBed implements AsyncDisposable {
     check = async () => {},
   ): Promise<HistoryEvent | undefined> {
     const interval = IDLE_LIMIT / 10;
+    // A scheduled job sleeps until its next period.
+    const { length = 0 } = this.#options.contract?.oncePer ?? {};
+    const idleLimit = IDLE_LIMIT + (length > LONGEST_AWAITED_PERIOD ? 0 : length);
     let [activity, idle] = [this.#activityOf(copy), 0];
-    for (let waited = 0; waited < LONGEST_WAIT && idle < IDLE_LIMIT; waited += interval) {
+    for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {
       const event = await this.next(what, matches, interval);
       if (event) return event;
       await check();
