@@ -248,7 +248,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const assignment = this.#assignmentOf?.(name, before + 1);
     const askers = this.#askersOf(name);
     if (assignment) {
-      const waiting = askers.filter((asker) => this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker));
+      // A fault that is healed after the last attempts restarts its victim, which must not begin again.
+      const waiting = askers.filter(
+        (asker) => this.#finishing || (this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker)),
+      );
       member.tell({ ...assignment, waiting });
     }
     for (const asker of askers.filter((one) => this.#closedExitGates.has(one))) {
@@ -258,7 +261,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
         .catch(() => {});
     }
     member.tell({ type: 'go' });
-    if (this.#recovering) member.tell({ type: 'recover' });
+    if (this.#recovering && !this.#finishing) member.tell({ type: 'recover' });
     await within(RESTART_LIMIT, name, member.ready).catch(() => {});
   }
 
