@@ -3,7 +3,7 @@ import type { Occupancy } from '../../history/occupancy.ts';
 import { ALL_PERMITS } from '../../history/recovery.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
-import type { Workload } from '../../model/scenario.ts';
+import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { unlessLate } from '../nemesis/unless-late.ts';
@@ -17,35 +17,30 @@ const STAY_SHARE = 0.4;
 const PATIENCE: Millis = 10_000;
 
 interface FillOptions {
-  readonly workload: Workload;
+  readonly story: Story;
   /** Has followed the run from its start. */
   readonly occupancy: Occupancy;
-  readonly contenders: Contenders;
+  /** Undefined for self-driven programs. Their holders cannot be kept inside, so their own work must fill it. */
+  readonly contenders: Contenders | undefined;
   readonly watch: Watch;
   readonly log: NemesisLog;
   readonly signal: AbortSignal;
 }
 
-export const fillPermits = async ({
-  workload: { ttl, contract },
-  occupancy,
-  contenders,
-  watch,
-  log,
-  signal,
-}: FillOptions): Promise<void> => {
+export const fillPermits = async ({ story, occupancy, contenders, watch, log, signal }: FillOptions): Promise<void> => {
+  const { ttl, contract } = story.workload;
   const setGates = (state: 'open' | 'closed'): Promise<unknown> =>
-    Promise.all(contenders.askers.map((name) => contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl))));
+    Promise.all(contenders?.askers.map((name) => contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl))) ?? []);
   const next = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
     unlessLate(watch.next(wanted, limit, signal), undefined, signal);
   const limit = 2 * ttl + PATIENCE;
   watch.mark();
-  log.milestone(ALL_PERMITS, 'triggered', `holders stay until ${contract?.permits} are inside`);
+  log.milestone(ALL_PERMITS, 'triggered', `${contenders ? 'holders stay' : 'the work goes on'} until ${contract?.permits} are inside`);
   await setGates('closed');
   if (await next(() => occupancy.isFull, limit)) {
     log.milestone(ALL_PERMITS, 'recovered', `${contract?.permits} holders were inside at once`);
     watch.mark();
-    if (contenders.askers.length > (contract?.permits ?? 1))
+    if (contenders && contenders.askers.length > (contract?.permits ?? 1))
       await next(
         (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && occupancy.blockersOf(event.writer).length > 0,
         PATIENCE,

@@ -79,9 +79,9 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
       log,
       signal,
     });
-    if (!hasRecovered || !permits || begin.work) return;
+    if (!hasRecovered || !permits) return;
     progress(`waiting for ${permits} holders at once`);
-    await fillPermits({ workload: story.workload, occupancy, contenders, watch, log, signal });
+    await fillPermits({ story, occupancy, contenders: begin.work ? undefined : contenders, watch, log, signal });
   };
   using _ = new BypassDetector({ cluster: context.cluster, connections: () => contenders.connections(), injectedFaults, log, onBypass });
   await nemesis.prepare();

@@ -7,6 +7,7 @@ import { type Nanos, nanos } from '../../../model/time.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
+import { PolledRefusals } from './polled-refusals.ts';
 
 /** Contenders must have been refused for this long after every lease of the dead had ended. */
 const PATIENCE: Nanos = nanos(5_000);
@@ -14,6 +15,7 @@ const PATIENCE: Nanos = nanos(5_000);
 export class LostPermits {
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
+  readonly #polls: PolledRefusals | undefined;
   #start: { readonly at: Nanos; readonly line: number } | undefined;
   #mostInside = 0;
   /** The latest attempt that failed although a permit was free. */
@@ -24,14 +26,19 @@ export class LostPermits {
   constructor(run: RunState, blockingKeys: BlockingKeys) {
     this.#run = run;
     this.#blockingKeys = blockingKeys;
+    this.#polls = run.begin.work && run.contract.permits ? new PolledRefusals(run) : undefined;
   }
 
   readonly on: Handlers = {
-    opened: ({ key }) => {
-      if (this.#start) this.#mostInside = Math.max(this.#mostInside, this.#run.holds.open(key).length);
+    opened: (hold) => {
+      this.#polls?.opened(hold);
+      if (this.#start) this.#mostInside = Math.max(this.#mostInside, this.#run.holds.open(hold.key).length);
     },
-    'fail acquire': ({ key, at }, line) => {
-      if (this.#start && this.#run.holds.isFree(key)) this.#refusal = { key, at, line };
+    'fail acquire': ({ key, at }, line) => this.#refused(key, at, line),
+    closed: (hold) => this.#polls?.closed(hold),
+    request: (event, line) => {
+      const key = this.#polls?.requested(event);
+      if (key !== undefined) this.#refused(key, event.at, line);
     },
     milestone: (event, line) => {
       if (event.step !== ALL_PERMITS) return;
@@ -39,6 +46,10 @@ export class LostPermits {
       if (event.what === 'missed') this.#neverFull(event, line);
     },
   };
+
+  #refused(key: string, at: Nanos, line: number): void {
+    if (this.#start && this.#run.holds.isFree(key)) this.#refusal = { key, at, line };
+  }
 
   #neverFull({ at }: EventOf<'milestone'>, line: number): void {
     const [start, refusal] = [this.#start, this.#refusal];

@@ -53,7 +53,7 @@ export class FaultOnWork {
     this.#silences = silencesNode !== undefined;
     const owners = ownersOfLinks(fault);
     this.#unstarted = owners.every((owner) => unstarted.has(owner)) ? owners : [];
-    this.#idle = fault.targets.every(isContenderName) ? fault.targets : [];
+    this.#idle = fault.targets.filter(isContenderName);
   }
 
   get met(): boolean {

@@ -151,7 +151,7 @@ export class WorkCoverage implements Checker {
     return {
       name: this.name,
       verdict: findings.length > 0 ? 'inconclusive' : 'pass',
-      measured: { what, value: `${this.#contention} of ${this.#holds}` },
+      measured: { what, value: `${Math.min(this.#contention, this.#holds)} of ${this.#holds}` },
       values: {
         grants: this.#holds,
         attempts: null,

@@ -1,0 +1,62 @@
+/**
+ * Infers the refusals of self-driven programs, which report only their holds. The acquire is the request that most often comes last before an `enter`.
+ * A copy that holds nothing and keeps repeating that request is waiting. It waits for a permit, and not for work, if most entries follow right on an
+ * exit.
+ */
+import type { Hold } from '../../../history/holds.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { EventOf } from '../../../model/event.ts';
+import { processOf } from '../../../model/life.ts';
+import type { Nanos } from '../../../model/time.ts';
+
+export class PolledRefusals {
+  readonly #run: RunState;
+  /** Undefined before the first hold, and null if the programs use several keys: a request need not show its key. */
+  #key: string | null | undefined;
+  /** By copy: the shape of its latest request. */
+  readonly #latestShapes = new Map<string, string>();
+  /** By shape: how often it came last before an `enter`. */
+  readonly #grants = new Map<string, number>();
+  #acquireShape: string | undefined;
+  /** By copy: its acquires since it last entered. */
+  readonly #attempts = new Map<string, number>();
+  /** An entry before this time follows right on the latest exit. */
+  #promptUntil: Nanos = Number.NEGATIVE_INFINITY;
+  #entries = 0;
+  #promptEntries = 0;
+
+  constructor(run: RunState) {
+    this.#run = run;
+  }
+
+  opened({ contender, key, enterAt }: Hold): void {
+    const copy = processOf(contender);
+    this.#key = this.#key === undefined || this.#key === key ? key : null;
+    this.#attempts.delete(copy);
+    this.#entries += 1;
+    if (enterAt < this.#promptUntil) this.#promptEntries += 1;
+    const shape = this.#latestShapes.get(copy);
+    if (shape === undefined) return;
+    const grants = (this.#grants.get(shape) ?? 0) + 1;
+    if (grants > (this.#grants.get(this.#acquireShape ?? '') ?? 0)) this.#acquireShape = shape;
+    this.#grants.set(shape, grants);
+  }
+
+  closed({ end, enterAt, endAt }: Hold): void {
+    if (end === 'exit') this.#promptUntil = endAt + (endAt - enterAt) / 4;
+  }
+
+  /** @returns the key, if this request shows that the copy was refused it */
+  requested({ by: copy, shape }: EventOf<'request'>): string | undefined {
+    const { holds, contract } = this.#run;
+    const key = this.#key;
+    if (copy === undefined) return undefined;
+    this.#latestShapes.set(copy, shape);
+    if (!key || shape !== this.#acquireShape || holds.open(key).some(({ contender }) => processOf(contender) === copy)) return undefined;
+    const attempts = (this.#attempts.get(copy) ?? 0) + 1;
+    this.#attempts.set(copy, attempts);
+    // The threads of one copy may release and take every permit before the first `enter` is read.
+    const isWaiting = attempts > 2 * (contract.permits ?? 1);
+    return isWaiting && this.#promptEntries > 0.75 * this.#entries ? key : undefined;
+  }
+}
