@@ -1,9 +1,9 @@
 /** Histories of locks that promise more than a mutex, judged whole. */
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../history/history-builder.fixture.ts';
-import { ALL_PERMITS } from '../history/recovery.ts';
+import { ALL_PERMITS, missedInWords, RECOVERY } from '../history/recovery.ts';
 import type { Contract } from '../model/contract.ts';
-import type { HistoryEvent } from '../model/event.ts';
+import type { Begin, HistoryEvent } from '../model/event.ts';
 import { parsePeriod } from '../model/period.ts';
 import type { Millis } from '../model/time.ts';
 import { checkHistory, type Judged } from './check-history.ts';
@@ -11,9 +11,14 @@ import { checkHistory, type Judged } from './check-history.ts';
 const newStory = (): HistoryBuilder => new HistoryBuilder({ ttl: null, topology: 'single', allGaps: true });
 
 /** `readers`: the contenders whose attempts and holds are shared. */
-const judged = (contract: Contract, story: HistoryBuilder, readers: readonly string[] = []): Promise<Judged> => {
+const judged = (
+  contract: Contract,
+  story: HistoryBuilder,
+  readers: readonly string[] = [],
+  begin: Partial<Begin> = {},
+): Promise<Judged> => {
   const lines = story.finish().map((event): HistoryEvent => {
-    if (event.type === 'begin') return { ...event, contract, unseen: true, session: 1_000 };
+    if (event.type === 'begin') return { ...event, ...begin, contract, unseen: true, session: 1_000 };
     const isClaim = event.type === 'enter' || (event.type === 'invoke' && event.f === 'acquire');
     return isClaim && readers.includes(event.writer) ? { ...event, shared: true } : event;
   });
@@ -78,6 +83,27 @@ describe('a semaphore of two permits', () => {
   });
 });
 
+describe('a self-driven semaphore of two permits that does not fill again', () => {
+  it.each([
+    ['unavailable', 'repeats its acquire, and each job follows right on the last', 'script take', 10],
+    ['inconclusive', 'only reads the key', 'ZCARD', 10],
+    ['inconclusive', 'may be polling for work', 'script take', 400],
+  ])('is %s if an idle copy %s', async (verdict, _, idleShape, betweenJobs) => {
+    const story = newStory();
+    let id = 0;
+    const send = (by: string, shape: string): HistoryBuilder =>
+      story.line('tap', { type: 'request', by, node: 'redis-1', connection: 1, id: ++id, topic: 'other', shape, text: shape });
+    story.line('nemesis', { type: 'milestone', step: ALL_PERMITS, what: 'triggered', detail: '' });
+    for (let op = 1; op <= 20; op += 1) {
+      const copy = `c${1 + (op % 2)}`;
+      send(copy, 'script take').line(`${copy}/job`, { type: 'enter', op, key: KEY }).wait(500);
+      send('c3', idleShape).line(`${copy}/job`, { type: 'exit', op, key: KEY }).wait(betweenJobs);
+    }
+    story.line('nemesis', { type: 'milestone', step: ALL_PERMITS, what: 'missed', detail: '' });
+    expect((await judged({ permits: 2 }, story, [], { work: true })).verdict).toBe(verdict);
+  });
+});
+
 describe('a read-write lock', () => {
   const READ_WRITE = { readWrite: true } as const;
 
@@ -138,6 +164,35 @@ describe('work that is due once a second', () => {
     for (let op = 1; op <= jobs; op += 1)
       story.line('c3', { type: 'enter', op, key: KEY, since: 1.2e9 }).line('c3', { type: 'exit', op, key: KEY });
     expect((await judged(EACH_SECOND, story)).verdict).toBe(verdict);
+  });
+
+  it.each([
+    ['holds', 'in the period of the lost job', 1_600],
+    ['inconclusive', 'only in the next period', 2_100],
+  ])('%s if the new primary is asked %s', async (verdict, _, askedAt) => {
+    const cut = { fault: 'cut-replication', targets: ['redis-2'], nodes: [] };
+    const story = until(firstPeriod().fault('cut', 'inject', cut).fault('cut', 'proved', cut), 1_100).turn('c1');
+    story.line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', detail: '' });
+    until(until(story, askedAt).refused('c2'), 2_300).turn('c1').fault('cut', 'heal', cut).fault('cut', 'healed', cut);
+    expect((await judged(EACH_SECOND, story, [], { coverage: { faultsMeetLiveLock: true } })).verdict).toBe(verdict);
+  });
+
+  it('proves nothing if the copy that was to die in its job had finished it', async () => {
+    const kill = { fault: 'kill-contender', targets: ['c1'], nodes: [] };
+    const story = firstPeriod().fault('dead', 'inject', kill).kill('c1').death('c1').fault('dead', 'proved', kill);
+    const { doubts } = await judged(EACH_SECOND, until(story, 1_300).turn('c2'), [], { coverage: { faultsMeetLiveLock: true } });
+    expect(doubts).toEqual([expect.stringContaining('met nobody at work')]);
+  });
+
+  it('is unavailable if no copy gets an answer after the first job', async () => {
+    const story = until(until(newStory(), 300).turn('c1'), 9_000);
+    story.line('nemesis', {
+      type: 'milestone',
+      step: RECOVERY,
+      what: 'missed',
+      detail: missedInWords({ seen: 0, wanted: 2, within: 6_000 }),
+    });
+    expect((await judged(EACH_SECOND, story)).verdict).toBe('unavailable');
   });
 
   it('proves nothing if only one copy asks', async () => {

@@ -16,6 +16,9 @@ export const EVER: Period = { length: Number.POSITIVE_INFINITY, words: 'history'
 /** A run does not wait for the next period if that is longer. */
 export const LONGEST_AWAITED_PERIOD: Millis = MINUTE;
 
+/** In a failover, one copy's timer fires this long after the period begins. */
+export const lateTimerOf = ({ length }: Period): Millis => length / 2;
+
 const UNITS: Readonly<Record<string, readonly [length: Millis, word: string, within: number]>> = {
   s: [1_000, 'second', 60],
   m: [MINUTE, 'minute', 60],

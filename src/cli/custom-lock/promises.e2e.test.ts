@@ -9,20 +9,23 @@ import { ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;
 const NOT_SAFE = { verdict: 'violated', asExpected: false } as const;
-/** The job is done twice only if another copy's timer fires after the promotion, in the same period. */
-const RACE = { scenario: 'failover' } as const;
+
+const shedLock = ownLock('once-per');
+/** A failover must fit into half a period. */
+const slowShedLock = { ...shedLock, words: shedLock.words.with(shedLock.words.indexOf('--once-per') + 1, '15s') };
 
 afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
 });
 
-/** The election comes first: it mostly waits for leases of 15 s. */
+/** The first two mostly wait, for leases and periods of 15 s. */
 const LIBRARIES = [
   ["client-go's election", ownLock('election'), 'kubernetes', { baseline: SAFE, 'pause-holder': NOT_SAFE }],
+  ['a job behind ShedLock, with a long period,', slowShedLock, 'postgresql', { failover: NOT_SAFE }],
   ["Curator's semaphore", ownLock('curator'), 'zookeeper', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: SAFE }],
   ["Redisson's read-write lock", ownLock('read-write'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
   ["redis-semaphore's semaphore", ownLock('semaphore'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
-  ['a job behind ShedLock', ownLock('once-per'), 'postgresql', { baseline: SAFE, 'pause-holder': SAFE, failover: RACE }],
+  ['a job behind ShedLock', shedLock, 'postgresql', { baseline: SAFE, 'pause-holder': SAFE }],
 ] as const;
 
 for (const [library, { there, words }, on, outcomes] of LIBRARIES)

@@ -8,6 +8,7 @@ import { ThresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { LateCopies } from './coverage/late-copies.ts';
+import { LostPeriod } from './coverage/lost-period.ts';
 import { PeriodCoverage } from './coverage/period-coverage.ts';
 import { WorkCoverage } from './coverage/work-coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
@@ -21,7 +22,7 @@ import { ReleaseCheck } from './safety/release.ts';
 
 const coverageOf = (run: RunState): Checker => {
   const { begin, holds } = run;
-  if (holds.periods) return new PeriodCoverage(run, new LateCopies(holds.periods, begin.work === true));
+  if (holds.periods) return new PeriodCoverage(run, new LateCopies(holds.periods, begin.work === true), new LostPeriod(run, holds.periods));
   return begin.work ? new WorkCoverage(run) : new Coverage(run);
 };
 

@@ -1,11 +1,12 @@
 /** Adapts a story, which is written for a mutex, to what its lock promises. */
 import { type Contract, contractInWords, isMutex, MUTEX } from '../../model/contract.ts';
+import { isSelfDriven } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { LONGEST_AWAITED_PERIOD, type Period } from '../../model/period.ts';
-import { contenderNames, DEFAULT_LIMIT, type Role, type Story } from '../../model/scenario.ts';
+import { LONGEST_AWAITED_PERIOD, lateTimerOf, type Period } from '../../model/period.ts';
+import { contenderNames, DEFAULT_LIMIT, type Role, type Step, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { mapSteps, namesContenders, waitsFor } from './story-steps.ts';
+import { injects, isExtended, losesLockInFailover, mapRoles, mapSteps, namesContenders, waitsFor } from './story-steps.ts';
 
 /**
  * The lock's own contract, with the values of the story and then of the command line.
@@ -21,13 +22,30 @@ export const contractOf = (lock: LockDefinition, requested: Contract | undefined
   return { ...own, ...asked };
 };
 
+/**
+ * A story may kill a holder between two renewals, once a rival has asked. Many custom locks cannot be directed that way. But a dead holder is what
+ * loses a permit or a period, so the holder of such a lock dies as it enters.
+ */
+export const withDeathAtEntry = (story: Story, { permits, oncePer }: Contract, { customLock }: LockDefinition): Story => {
+  const kill = story.steps.at(-1);
+  if (!customLock || !(permits || oncePer) || !kill || !injects(kill, 'killsContender') || !isExtended(story)) return story;
+  if (customLock.traits.extends || (customLock.traits.renews && !isSelfDriven(customLock.traits))) return story;
+  const rivals = ['c2', 'c3'];
+  const { extend: _, ...workload } = mapRoles(story, ({ extend: __, ...role }) => role).workload;
+  const steps: Step[] = [
+    { ...kill, when: { on: 'event', type: 'enter', by: 'c1' } },
+    { name: 'rivals', when: { on: 'previous' }, let: rivals },
+  ];
+  return { ...story, steps, workload: { ...workload, contenders: 1 + rivals.length, waiting: rivals } };
+};
+
 /** A story that has a contract already, as in a replay, was adapted in its first run, or is written for that contract. */
-export const forContract = (story: Story, contract: Contract, isSelfDriven: boolean): Story => {
+export const forContract = (story: Story, contract: Contract, { customLock }: LockDefinition): Story => {
   if (isMutex(contract)) return story;
   const { permits, readWrite, leader, oncePer } = contract;
   let adapted: Story = { ...story, workload: { ...story.workload, contract } };
   if (story.workload.contract) return adapted;
-  if (permits) adapted = withCompanions(adapted, permits, isSelfDriven);
+  if (permits) adapted = withCompanions(adapted, permits, isSelfDriven(customLock?.traits));
   if (readWrite) adapted = withReaders(adapted);
   if (permits || readWrite) adapted = withWholeLeases(adapted);
   if (leader) adapted = withSlowHandovers(adapted);
@@ -48,13 +66,13 @@ const withRoles = (story: Story, names: readonly string[], change: (index: numbe
  * Adds a contender for each further permit. Where a step waits for a holder, they fill the semaphore while that holder is inside, so that the story's
  * own contenders compete for one permit. Elsewhere they simply contend.
  */
-const withCompanions = (story: Story, permits: number, isSelfDriven: boolean): Story => {
+const withCompanions = (story: Story, permits: number, hasOwnWork: boolean): Story => {
   const { contenders, waiting = [], roles } = story.workload;
   const all = contenderNames(contenders + permits - 1);
   const companions = all.slice(contenders);
   const workload = { ...story.workload, contenders: all.length };
   const firstEntry = story.steps.find((step) => waitsFor(step, 'enter'));
-  if (isSelfDriven || firstEntry?.when.on !== 'event') return { ...story, workload };
+  if (hasOwnWork || firstEntry?.when.on !== 'event') return { ...story, workload };
   const accompanied = { ...story, workload: { ...workload, companions, waiting: [...waiting, ...companions] } };
   // They must reach the same server as the holder, and keep their leases for as long.
   const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
@@ -100,15 +118,20 @@ const TIMER_SKEW: Millis = 200;
 /** Enough periods to see one that is skipped. */
 const PERIODS_SEEN = 4;
 
-/** Each timer fires a little later than the one before, and all within the first part of the period. */
-const withTimers = (story: Story, { length }: Period): Story => {
+/**
+ * Each timer fires a little later than the one before, and all within the first part of the period. A failover takes longer than that. So in its story
+ * the last timer fires in the middle of the period, and asks the new primary for work that the old one has granted.
+ */
+const withTimers = (story: Story, period: Period): Story => {
+  const { length } = period;
   const names = contenderNames(story.workload.contenders);
   const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
   // The next job may have a key of its own period.
   const anyKey = mapSteps(story, (step) =>
     step.when.on === 'event' && step.when.held ? { ...step, when: { on: 'event', type: 'enter' } } : step,
   );
-  const timed = withRoles(anyKey, names, (index) => ({ timer: index * skew }));
+  const late = losesLockInFailover(story) ? names.length - 1 : undefined;
+  const timed = withRoles(anyKey, names, (index) => ({ timer: index === late ? lateTimerOf(period) : index * skew }));
   if (length > LONGEST_AWAITED_PERIOD) return { ...timed, recovery: { ...story.recovery, grants: 1 } };
   return withTimeForHolds(timed, length, Math.min(PERIODS_SEEN, story.recovery.grants));
 };

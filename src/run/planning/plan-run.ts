@@ -1,7 +1,6 @@
 /** Makes a run plan of a scenario and a lock, or refuses the pair before anything starts. */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
-import { isSelfDriven } from '../../model/custom-lock.ts';
 import type { Expectation, Reference } from '../../model/expectation.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
@@ -13,7 +12,7 @@ import { withDrawnFaults } from './drawn-faults.ts';
 import { expectationOf, referenceOf } from './expected-outcome.ts';
 import { findByName } from './find-by-name.ts';
 import { checkFit } from './fit/fit.ts';
-import { contractOf, forContract } from './for-contract.ts';
+import { contractOf, forContract, withDeathAtEntry } from './for-contract.ts';
 import { forCustomLock, withNewcomer, withRequestedLease } from './for-custom-lock.ts';
 import { forServerCount } from './for-server-count.ts';
 import { withHoldTime, withTtl } from './hold-time.ts';
@@ -41,8 +40,9 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   // The story of a replay was adapted to its lock in the first run.
   const isReplay = overrides.reference !== undefined;
   const definition = typeof lockOrName === 'string' ? findByName('lock', lockOrName, LOCKS) : lockOrName;
-  const { topology, story: original } = chooseStory(scenario, definition, externalServers);
-  const contract = contractOf(definition, overrides.contract, original.workload.contract);
+  const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
+  const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
+  const original = isReplay ? chosen : withDeathAtEntry(chosen, contract, definition);
   checkFit(scenario.name, { story: original, topology, lock: definition, contract, externalServers, holdTime, isReplay });
   // With `--on zookeeper`, a custom lock also runs on a single ZooKeeper where the scenario needs one.
   const customLock = definition.customLock && { ...definition.customLock, on: topology };
@@ -60,7 +60,7 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   checkLease(story.workload.ttl, original.workload.ttl, lock, lockOptions);
   if (customLock && !isReplay) story = withNewcomer(story);
   if (holdTime !== undefined) story = withHoldTime(story, holdTime, customLock?.traits.extends ?? true);
-  story = forContract(story, contract, isSelfDriven(customLock?.traits));
+  story = forContract(story, contract, lock);
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);

@@ -32,6 +32,12 @@ export const injects = (step: Step, effect: keyof FaultEffects): boolean => 'inj
 export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
+/** The lock is granted while replication is cut, and a replica without it is then promoted. */
+export const losesLockInFailover = (story: Story): boolean =>
+  story.coverage.faultsMeetLiveLock !== false &&
+  hasFault(story, 'cutsReplication') &&
+  story.steps.some((step) => 'await' in step && step.await === 'promotion');
+
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean => when.on === 'event' && when.type === type;
 
 /** It waits until a contender has been answered several times. */

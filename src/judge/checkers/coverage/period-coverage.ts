@@ -1,11 +1,13 @@
 /** Validity of a run whose work is due once in each period: a second copy asked for work that had begun, and every fault met such work. */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
-import type { CompleteCheckResult, Finding } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
+import type { CheckResult, CompleteCheckResult, Finding } from '../../../model/verdict.ts';
+import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import type { LateCopies } from './late-copies.ts';
+import type { LostPeriod } from './lost-period.ts';
 import { mustMeet, neverInjected } from './required-faults.ts';
 
 export class PeriodCoverage implements Checker {
@@ -14,28 +16,32 @@ export class PeriodCoverage implements Checker {
   readonly on: Handlers;
   readonly #run: RunState;
   readonly #lateCopies: LateCopies;
+  readonly #lostPeriod: LostPeriod;
   /** When each job began. */
   readonly #starts: Nanos[] = [];
   #finished = 0;
+  #killed = 0;
   #attempts = 0;
 
-  constructor(run: RunState, lateCopies: LateCopies) {
+  constructor(run: RunState, lateCopies: LateCopies, lostPeriod: LostPeriod) {
     this.#run = run;
     this.#lateCopies = lateCopies;
-    this.on = {
+    this.#lostPeriod = lostPeriod;
+    this.on = inOrder(lostPeriod.on, {
       enter: (event) => {
         this.#starts.push(event.at);
         lateCopies.see(event);
       },
       closed: ({ end }) => {
         if (end === 'exit') this.#finished += 1;
+        if (end === 'death') this.#killed += 1;
       },
       'invoke acquire': () => {
         this.#attempts += 1;
       },
       'fail acquire': (event) => lateCopies.see(event),
       request: (event) => lateCopies.see(event),
-    };
+    });
   }
 
   /** A job began while the fault acted, or earlier in the period in which it came. */
@@ -45,17 +51,25 @@ export class PeriodCoverage implements Checker {
     return this.#starts.some((at) => at >= from && at < healAt);
   }
 
-  conclude(): CompleteCheckResult {
+  conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
     const { begin, faults } = this.#run;
     const required = faults.all.filter(({ step }) => mustMeet(begin.coverage, step));
     const unmet = required.filter((fault) => !this.#hasMetWork(fault));
     const { contendedPeriods } = this.#lateCopies;
+    // A lock that has failed needs no further proof that it was tested.
+    const needsRival = !before.some(({ name, verdict }) => (name === 'liveness' || name === 'once-per') && verdict === 'fail');
     const missing = [
       ...(this.#finished === 0 ? ['No job was finished, so nothing was tested.'] : []),
-      ...(this.#finished > 0 && contendedPeriods === 0
+      ...(needsRival && this.#finished > 0 && contendedPeriods === 0
         ? ['No second copy was seen to ask for work that had begun, so nothing was tested.']
         : []),
+      ...(needsRival && this.#lostPeriod.isUntested
+        ? ['The period ended before a copy asked the new primary for its work, so the failover tested nothing.']
+        : []),
       ...unmet.map(({ words }) => `"${words}" came in a period without work.`),
+      ...required
+        .filter(({ kind }) => effectsOf(kind).killsContender && this.#killed === 0)
+        .map(({ words }) => `"${words}" met nobody at work: is the work too short?`),
       ...neverInjected(
         begin.coverage,
         required.map(({ step }) => step),

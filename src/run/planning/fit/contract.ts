@@ -3,11 +3,14 @@ import { contractInWords, hasOneHolder, MUTEX } from '../../../model/contract.ts
 import { isSelfDriven } from '../../../model/custom-lock.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { faultsOf } from '../../../model/scenario.ts';
-import { namesContenders, nodesNamedIn, waitsFor } from '../story-steps.ts';
+import type { Millis } from '../../../model/time.ts';
+import { losesLockInFailover, namesContenders, nodesNamedIn, waitsFor } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
 
 /** Each permit takes a process. */
 const MOST_PERMITS = 16;
+/** A promotion and the start of a program must fit into half a period. */
+const SHORTEST_FAILOVER_PERIOD: Millis = 10_000;
 
 export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isReplay }) => {
   if (!isReplay && !lock.customLock && lock.contract && story.needs?.includes('WAIT'))
@@ -20,6 +23,8 @@ export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isRep
     return { ...objection('starts a process for each permit'), hint: `Test the same code with ${MOST_PERMITS} permits or fewer.` };
   if (oncePer && oncePer.length > LONGEST_AWAITED_PERIOD && steps.length + faultsOf(story).length > 0)
     return { ...objection('needs several periods'), hint: 'Test the same code with a period of seconds: --once-per 2s.' };
+  if (oncePer && oncePer.length < SHORTEST_FAILOVER_PERIOD && losesLockInFailover(story))
+    return { ...objection('needs a period that outlasts a failover'), hint: 'Test the same code with a longer period: --once-per 15s.' };
   if (workload.fenced) return objection('checks the fencing tokens of one holder after another');
   if (steps.some(({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined))
     return objection("watches the key of the lock's only holder");
