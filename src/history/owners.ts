@@ -17,8 +17,8 @@ const answeredAt = ({ answers = [] }: PendingAttempt, node: string, sharesKey: S
 
 export class Owners {
   readonly #byNode = new Map<string, PendingAttempt>();
-  /** By node and contender: when the tap last saw it delete the key. */
-  readonly #deletions = new Map<string, Map<string, Nanos>>();
+  /** By contender: when the tap last saw it delete the key. */
+  readonly #deletions = new Map<string, Nanos>();
   readonly #isReplicatedQuorum: boolean;
   readonly #sharesKey: SharesKey;
 
@@ -52,15 +52,13 @@ export class Owners {
     }
   }
 
-  changed({ what, by, node = '', at }: EventOf<'change'>): void {
-    if (what !== 'deleted' || by === undefined) return;
-    const slot = this.#slotOf(node);
-    this.#deletions.set(slot, (this.#deletions.get(slot) ?? new Map<string, Nanos>()).set(by, at));
+  changed({ what, by, at }: EventOf<'change'>): void {
+    if (what === 'deleted' && by !== undefined) this.#deletions.set(by, at);
   }
 
   /** The answer to a custom lock's release only says that the key went meanwhile. The tap may have seen another contender delete it. */
-  #wasDeletedByOthers({ f, writer }: Outcome, node: string, since: Nanos): boolean {
-    const deleters = [...(this.#deletions.get(this.#slotOf(node)) ?? [])].flatMap(([by, at]) => (at >= since ? by : []));
+  #wasDeletedByOthers({ f, writer }: Outcome, since: Nanos): boolean {
+    const deleters = [...this.#deletions].flatMap(([by, at]) => (at >= since ? by : []));
     return f === 'release' && deleters.length > 0 && !deleters.includes(processOf(writer));
   }
 
@@ -83,7 +81,7 @@ export class Owners {
       const grantedAt = answeredAt(owner, node, this.#sharesKey);
       const leaseEnd = leaseEndOn(node, owner, this.#sharesKey);
       const heldThroughout = grantedAt < sentAt && leaseEnd > at && (owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at;
-      if (!heldThroughout || this.#wasDeletedByOthers(event, node, sentAt)) continue;
+      if (!heldThroughout || this.#wasDeletedByOthers(event, sentAt)) continue;
       const theft: Theft = { owner, node, by: incarnationOf(event), at, line };
       owner.thefts.push(theft);
       stolen.push(theft);
