@@ -58,6 +58,19 @@ const finished = ({ created, acquire, changes, requests }: OpenUse, last: Reques
   };
 };
 
+/** Moves each change back to its request, since it may be written after later ones. The changes of a key stay in their server's order. */
+const besideTheirRequests = (events: readonly HistoryEvent[], requests: ReadonlyMap<number, Request>): HistoryEvent[] => {
+  const latest = new Map<string, Nanos>();
+  const positioned = events.map((event) => {
+    if (event.type !== 'change') return { event, at: event.at };
+    const place = `${event.node} ${event.key}`;
+    const at = Math.max(requests.get(event.request ?? -1)?.at ?? event.at, latest.get(place) ?? 0);
+    latest.set(place, at);
+    return { event, at };
+  });
+  return positioned.toSorted((one, other) => one.at - other.at).map(({ event }) => event);
+};
+
 /** All keys that were created and released in these lines. Of independent servers, the first to have a key counts. */
 export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
   const requests = new Map(events.flatMap((event) => (event.type === 'request' ? [[event.id, event] as const] : [])));
@@ -71,9 +84,7 @@ export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
     text.includes('…')
       ? [...open.values()].filter(({ created }) => namesKey(text, created.key))
       : keysIn(text).flatMap((word) => open.get(word) ?? []);
-  // A change may be written after later requests.
-  const positionOf = (event: HistoryEvent): Nanos => (event.type === 'change' && requests.get(event.request ?? -1)?.at) || event.at;
-  for (const event of events.toSorted((one, other) => positionOf(one) - positionOf(other))) {
+  for (const event of besideTheirRequests(events, requests)) {
     if (event.type === 'request')
       for (const use of usesNamedIn(event.text)) {
         if (event.node !== use.created.node) continue;
