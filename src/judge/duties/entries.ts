@@ -3,6 +3,7 @@ import type { TimeSpan } from '../../history/time-span.ts';
 import type { EventOf } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
+import type { Needed } from './routine.ts';
 import { NEVER } from './turns.ts';
 
 type Numbered<T> = T & { readonly line: number };
@@ -41,11 +42,11 @@ const changesOwner = ({ what, by, command, exchange }: Change, { owner }: Entry)
   what === 'overwritten' && by !== owner && !ADDING.test(command ?? exchange?.text ?? '');
 
 export class Entries {
-  readonly all: Entry[] = [];
+  all: Entry[] = [];
   readonly exchanges = new Map<number, Exchange>();
   /** By node: the times in which its changes were recorded. */
   readonly watches = new Map<string, { readonly from: Nanos; to: Nanos }[]>();
-  readonly connections: EventOf<'connection'>[] = [];
+  connections: EventOf<'connection'>[] = [];
   readonly #open = new Map<string, Entry>();
 
   readonly on: Handlers = {
@@ -61,6 +62,14 @@ export class Entries {
       if (state === 'on') this.watches.set(node, [...(this.watches.get(node) ?? []), { from: at, to: NEVER }]);
     },
   };
+
+  /** Forgets all else. A request without a reply may still have an effect. */
+  retain({ hasEntry, hasTraffic }: Needed): void {
+    this.all = this.all.filter(hasEntry);
+    this.connections = this.connections.filter(({ by, at }) => hasTraffic(by, at));
+    for (const { id, by, at, reply } of this.exchanges.values())
+      if (reply && !hasTraffic(by, reply.at) && !hasTraffic(by, at)) this.exchanges.delete(id);
+  }
 
   /** The history has no changes after this time. */
   end(at: Nanos): void {

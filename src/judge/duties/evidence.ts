@@ -14,7 +14,7 @@ import { type HeldTurn, type Turn, wasHeld } from './turns.ts';
 /** A server's watch, or the line of a self-driven program, may be this late. */
 export const LAG: Nanos = nanos(250);
 
-const indexBy = <T extends { from: Nanos; to: Nanos }>(all: readonly T[], name: (one: T) => string): Map<string, SpanIndex<T>> =>
+export const indexBy = <T extends { from: Nanos; to: Nanos }>(all: readonly T[], name: (one: T) => string): Map<string, SpanIndex<T>> =>
   new Map([...grouped(all, name)].map(([key, spans]) => [key, new SpanIndex(spans)]));
 
 export class Evidence {

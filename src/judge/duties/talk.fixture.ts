@@ -6,8 +6,10 @@ import type { Begin } from '../../model/event.ts';
 import { EventDispatcher } from '../checkers/event-dispatcher.ts';
 import { breachesIn } from './breaches.ts';
 import { Conversation } from './conversation.ts';
+import type { Evidence } from './evidence.ts';
 
-type Effect = Omit<ChangeLine, 'type' | 'key' | 'node' | 'by' | 'request'>;
+type Change = Omit<ChangeLine, 'type' | 'key' | 'node'> & { readonly key?: string };
+type Effect = Omit<Change, 'by' | 'request'>;
 
 export const CREATED: Effect = { what: 'created', ttl: 1_000 };
 export const RENEWED: Effect = { what: 'renewed', ttl: 1_000 };
@@ -34,7 +36,7 @@ export class Talk extends HistoryBuilder {
     text: string,
     reply: string | undefined,
     effect?: Effect,
-    more: Partial<Pick<RequestLine, 'node' | 'listens' | 'topic'>> = {},
+    more: Partial<Pick<RequestLine, 'node' | 'listens' | 'topic' | 'text'>> = {},
   ): this {
     this.#requests += 1;
     const [id, where] = [this.#requests, { by, node: more.node ?? 'redis-1', connection: 1 }];
@@ -45,7 +47,7 @@ export class Talk extends HistoryBuilder {
     return this;
   }
 
-  change(change: Omit<ChangeLine, 'type' | 'key' | 'node'>, node = this.#node): this {
+  change(change: Change, node = this.#node): this {
     return this.line(TAP, { type: 'change', key: KEY, ...(node && { node }), ...change });
   }
 
@@ -92,12 +94,16 @@ export class Talk extends HistoryBuilder {
     return this.line('nemesis', { ...fault, phase: 'healed' });
   }
 
-  get breaches(): string[] {
+  get evidence(): Evidence {
     const run = new RunState(this.events[0] as Begin);
     const [dispatcher, conversation] = [new EventDispatcher(run), new Conversation(run)];
     dispatcher.add(conversation.on);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
     for (const [index, event] of this.events.entries()) dispatcher.dispatch(event, index + 1);
-    return breachesIn(conversation.conclude(dispatcher.lastAt)).map(({ breach }) => breach?.name ?? '');
+    return conversation.conclude(dispatcher.lastAt);
+  }
+
+  get breaches(): string[] {
+    return breachesIn(this.evidence).map(({ breach }) => breach?.name ?? '');
   }
 }

@@ -7,7 +7,8 @@ import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
-const KEYS_REMEMBERED = 100_000;
+/** A key that comes again after so many others is no handover: nobody has waited for it. */
+const KEYS_REMEMBERED = 10_000;
 
 export interface KeyHolders {
   readonly key: string;
