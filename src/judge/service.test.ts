@@ -118,4 +118,14 @@ describe('a service', () => {
     };
     expect([await afterCrash(KEY), await afterCrash('order:8')]).toEqual(['holds', 'inconclusive']);
   });
+
+  it('does not survive a crash after which a rival got the key, however short the overlap', async () => {
+    const afterCrash = async (overlap: number) => {
+      const history = new ServiceHistory('log', true).takes('c1').asks('c2').wait(100).fault('crash', 'inject').fault('crash', 'proved');
+      history.fault('crash', 'heal').fault('crash', 'healed').asks('c2');
+      history.line('tap', { type: 'change', node: NODE, key: KEY, what: 'created', by: 'c2', request: 2, ttl: 1_000 }).logs('enter', 'c2');
+      return (await history.asks('c3').wait(overlap).logs('exit', 'c1').wait(100).releases('c2').judged()).verdict;
+    };
+    expect([await afterCrash(5), await afterCrash(100)]).toEqual(['inconclusive', 'violated']);
+  });
 });

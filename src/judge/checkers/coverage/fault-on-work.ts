@@ -8,6 +8,7 @@ import { list } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { NewWork } from './new-work.ts';
+import type { AnsweredRival } from './service-keys.ts';
 
 /** The run at the start of the fault. */
 interface Situation {
@@ -40,6 +41,8 @@ export class FaultOnWork {
   readonly #newWork = new NewWork();
   /** Keys whose last holder was hit, and left while the servers could have let another copy in. */
   readonly #leftKeys = new Set<string>();
+  /** For each hold whose key the fault may have removed: the first request of a rival after it. */
+  readonly #rivals = new Map<Hold, AnsweredRival>();
   #isTested: boolean;
 
   constructor(fault: FaultSpan, { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation) {
@@ -75,9 +78,17 @@ export class FaultOnWork {
     this.#isTested ||= this.#leftKeys.has(key);
   }
 
-  /** A server has answered another copy's request, sent at `at`, for the key of an open hold. */
-  askedDuring(hold: Hold, at: Nanos): void {
-    this.#isTested ||= at > this.fault.provedAt && this.#mayHaveHit(hold);
+  /** A server has answered another copy's request for the key of an open hold. */
+  askedDuring(rival: AnsweredRival): void {
+    const { hold, at } = rival;
+    if (at <= this.fault.provedAt || !this.#mayHaveHit(hold)) return;
+    if (!this.#needsRival) this.#isTested = true;
+    else if (!this.#rivals.has(hold)) this.#rivals.set(hold, rival);
+  }
+
+  /** Call it after the last line. A rival that got the key just as its holder left decides nothing. */
+  weighRivals(isDecisive: (rival: AnsweredRival) => boolean): void {
+    this.#isTested ||= [...this.#rivals.values()].some(isDecisive);
   }
 
   #mayHaveHit({ enterAt }: Hold): boolean {
@@ -85,7 +96,8 @@ export class FaultOnWork {
     return enterAt < (this.#hitsOnce ? Math.min(provedAt, healedAt) : healedAt);
   }
 
-  closed(hold: Hold, hasEnoughServers: boolean): void {
+  /** `showsRivals`: the history has the requests for the hold's key, so a prompt handover need not stand in for them. */
+  closed(hold: Hold, hasEnoughServers: boolean, showsRivals: boolean): void {
     this.#leftKeys.delete(hold.key);
     const { injectAt, provedAt } = this.fault;
     if (hold.endAt <= injectAt || !this.#mayHaveHit(hold)) return;
@@ -93,7 +105,8 @@ export class FaultOnWork {
     // Only an `exit` proves that a program had worked until then.
     if (hold.end !== 'exit') return;
     this.#hitJobs.add(hold.contender);
-    if (hold.endAt > provedAt && (hasEnoughServers || !this.#silences)) this.#leftKeys.add(hold.key);
+    const couldAdmit = hold.endAt > provedAt && (hasEnoughServers || !this.#silences);
+    if (couldAdmit && !(this.#needsRival && showsRivals)) this.#leftKeys.add(hold.key);
     this.#isTested ||= !this.#needsRival && this.#newWork.wasTakenDuring(hold);
   }
 
@@ -106,7 +119,7 @@ export class FaultOnWork {
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
     if (this.#isTested || !Number.isFinite(provedAt)) return undefined;
     if (this.#needsRival)
-      return `After "${words}" no other copy asked for a key that was held, so nothing shows whether its holder kept it.`;
+      return `After "${words}" no other copy was refused a key that was held, so nothing shows whether its holder kept it.`;
     return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short?`;
   }
 }

@@ -25,10 +25,19 @@ export interface RivalRequest {
   readonly at: Nanos;
 }
 
+export interface AnsweredRival extends RivalRequest {
+  readonly answeredAt: Nanos;
+}
+
+export const hasOverlap = (results: readonly CheckResult[]): boolean =>
+  results.some(({ name, findings }) => name === 'mutual-exclusion' && findings.some(({ counts }) => counts));
+
 export class ServiceKeys {
   readonly #run: RunState;
   readonly #asked = new RecentMap<number, RivalRequest>(REQUESTS_REMEMBERED);
   readonly #contendedHolds = new WeakSet<Hold>();
+  /** When the first request was sent that got a hold's key for another copy. */
+  readonly #takenAt = new WeakMap<Hold, Nanos>();
   /** Whether each key was contended. */
   readonly #keys = new RecentMap<string, boolean>(KEYS_REMEMBERED);
   readonly #losses: { readonly hold: Hold; readonly lease: KeyLease; readonly at: Nanos }[] = [];
@@ -49,14 +58,26 @@ export class ServiceKeys {
   }
 
   /** @returns the request, if it was a rival's and the hold still lasts */
-  answered({ request = -1, error }: EventOf<'reply'>): RivalRequest | undefined {
+  answered({ request = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
     const rival = this.#asked.get(request);
     if (!rival || error || rival.hold.end !== 'open') return undefined;
     if (!this.#contendedHolds.has(rival.hold)) this.contended += 1;
     this.#contendedHolds.add(rival.hold);
     if (this.#keys.get(rival.hold.key) !== true) this.#contendedKeys += 1;
     this.#keys.set(rival.hold.key, true);
-    return rival;
+    return { ...rival, answeredAt: at };
+  }
+
+  changed({ what, key, request = -1 }: EventOf<'change'>): void {
+    const rival = this.#asked.get(request);
+    // One vote of several is no grant.
+    if (what !== 'created' || rival?.hold.key !== key || this.#run.servers.grantsNeeded > 1) return;
+    this.#takenAt.set(rival.hold, Math.min(rival.at, this.#takenAt.get(rival.hold) ?? rival.at));
+  }
+
+  /** Whether the hold's own key refused the request. The end of a hold may be read late, so ask after the last line. */
+  wasKeptOut({ hold, answeredAt }: AnsweredRival): boolean {
+    return answeredAt < Math.min(hold.endAt, this.#takenAt.get(hold) ?? hold.endAt);
   }
 
   opened({ key }: Hold): void {
@@ -88,8 +109,7 @@ export class ServiceKeys {
   /** Holds that went on without their key. `before`: earlier results. An overlap that counts makes them superfluous, as does a run that allows one. */
   findings(before: readonly CheckResult[]): readonly Finding[] {
     const { expectation } = this.#run.begin;
-    const hasOverlap = before.some(({ name, findings }) => name === 'mutual-exclusion' && findings.some(({ counts }) => counts));
-    if (hasOverlap || allowsOverlaps(expectation) || allowsOverrun(expectation)) return [];
+    if (hasOverlap(before) || allowsOverlaps(expectation) || allowsOverrun(expectation)) return [];
     return this.#losses.map(({ hold, lease, at }) => {
       const { contender, key, enterLine, endLine, certainAt } = hold;
       const why = at === lease.end ? pauseBehindOverrun(hold, this.#run) : undefined;

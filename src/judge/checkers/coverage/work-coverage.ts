@@ -16,7 +16,7 @@ import { Handovers } from './handovers.ts';
 import { LostJobLocks } from './lost-job-locks.ts';
 import { NewWork } from './new-work.ts';
 import { mustMeet, neverInjected } from './required-faults.ts';
-import { ServiceKeys } from './service-keys.ts';
+import { hasOverlap, ServiceKeys } from './service-keys.ts';
 
 /** This many keys take some hundred MB of memory. Later keys do not count as new work. */
 const MOST_KEYS = 1_000_000;
@@ -58,8 +58,9 @@ export class WorkCoverage implements Checker {
     request: (event) => this.#serviceKeys?.requested(event),
     reply: (event) => {
       const rival = this.#serviceKeys?.answered(event);
-      if (rival) for (const fault of this.#faults) fault.askedDuring(rival.hold, rival.at);
+      if (rival) for (const fault of this.#faults) fault.askedDuring(rival);
     },
+    change: (event) => this.#serviceKeys?.changed(event),
     'tap-full': () => {
       this.#isTapFull = true;
     },
@@ -92,7 +93,7 @@ export class WorkCoverage implements Checker {
   #closed(hold: Hold): void {
     this.#lostLocks.closed(hold);
     this.#serviceKeys?.closed(hold);
-    for (const fault of this.#faults) fault.closed(hold, this.#run.servers.enough);
+    for (const fault of this.#faults) fault.closed(hold, this.#run.servers.enough, this.#run.leases.of(hold) !== undefined);
     if (hold.end !== 'exit') return;
     this.#holds += 1;
     if (this.#newWork.wasTakenDuring(hold)) this.#contended += 1;
@@ -144,6 +145,7 @@ export class WorkCoverage implements Checker {
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
+    for (const fault of this.#faults) fault.weighRivals((rival) => hasOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true);
     const lost = (this.#serviceKeys ?? this.#lostLocks).findings(before);
     const finding = (text: string): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true });
     const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing().map(finding)];
