@@ -43,6 +43,7 @@ export const forCustomLock = (original: Story, customLock: CustomLock, requested
     untilNextHolder,
     (story, { scenario, traits }) => (repeatsLoss(scenario, traits) ? withRepeatedLoss(story) : story),
     forSelfDriven,
+    withPromptTakeover,
     withinLease,
     afterFirstRenewal,
     withRefusals,
@@ -62,6 +63,27 @@ export const withRequestedLease = (story: Story, customLock: CustomLock, request
 const forSelfDriven: Adapter = (story, { traits: { jobDuration, service } }) => {
   if (jobDuration === undefined) return story;
   return service && isSteered(service) ? forService(story, service, jobDuration) : forJobs(story, jobDuration);
+};
+
+/** Servers may need this long to notice that the primary is gone, and to replace it. */
+const FAILOVER_TIME: Millis = 5_000;
+
+/**
+ * A service's holder is detained for less than its lease. If the servers may need longer than that to fail over, the test requests the promotion at
+ * once, as an operator would.
+ */
+const withPromptTakeover: Adapter = (story, { on, traits, lease }) => {
+  const { steps, coverage } = story;
+  const at = steps.findIndex((step) => 'await' in step && step.await === 'promotion');
+  const deposing = steps[at - 1];
+  const isShort = traits.service && hasLease(traits) && lease < FAILOVER_TIME;
+  if (!isShort || !can(on, 'handover') || deposing?.detain?.until !== 'another-exit' || !injects(deposing, 'deposesPrimary')) return story;
+  const faults = steps.filter((step) => 'inject' in step).map(({ name }) => name);
+  return {
+    ...story,
+    steps: steps.toSpliced(at, 0, { name: 'takeover', when: { on: 'previous' }, inject: { kind: 'planned-failover' } }),
+    coverage: coverage.faultsMeetLiveLock === true ? { ...coverage, faultsMeetLiveLock: faults } : coverage,
+  };
 };
 
 /** Servers that count in seconds round down: a lease of one second would read as zero. */
