@@ -110,6 +110,20 @@ describe('a service', () => {
     expect((await history.judged()).doubts).toEqual([expect.stringMatching(/held order:7 for 1\.5 s, and its lease ended after 1\.0 s/)]);
   });
 
+  it('passes delayed replies by a timeout only if that is shorter than its lease', async () => {
+    const withTimeout = async (timeout: number) => {
+      const on = { by: 'c1', node: NODE, connection: 2 };
+      const history = new ServiceHistory('log').takes('c1').asks('c2').wait(100).releases('c1');
+      history.fault('hold', 'inject', { fault: 'hold-replies', targets: [`c1>${NODE}`] }).fault('hold', 'proved');
+      history.line('tap', { type: 'request', ...on, id: 9, topic: 'lock', shape: 'SET NX', text: `SET ${KEY} token NX` });
+      history.line('tap', { type: 'change', node: NODE, key: KEY, what: 'created', by: 'c1', request: 9, ttl: 1_000 });
+      history.wait(timeout).line('tap', { type: 'connection', ...on, state: 'closed' });
+      history.wait(1_000).changes('expired').fault('hold', 'heal').fault('hold', 'healed');
+      return (await history.takes('c2').wait(100).releases('c2').judged()).verdict;
+    };
+    expect([await withTimeout(500), await withTimeout(1_500)]).toEqual(['holds', 'inconclusive']);
+  });
+
   it('survives a crash only if a rival asked for a key that was held', async () => {
     const afterCrash = async (key: string) => {
       const history = new ServiceHistory('log', true).takes('c1').asks('c2').fault('crash', 'inject').fault('crash', 'proved');

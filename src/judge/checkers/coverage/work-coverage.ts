@@ -9,10 +9,11 @@ import type { EventOf } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CompleteCheckResult, Finding } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
+import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { ContractUse } from './contract-use.ts';
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
+import { LateGrants } from './late-grants.ts';
 import { LostJobLocks } from './lost-job-locks.ts';
 import { NewWork } from './new-work.ts';
 import { mustMeet, neverInjected } from './required-faults.ts';
@@ -25,6 +26,7 @@ const LOSSES_SHOWN = 3;
 export class WorkCoverage implements Checker {
   readonly name = 'coverage' as const;
   readonly decides = 'validity';
+  readonly on: Handlers;
   readonly #run: RunState;
   /** The faults that must hit a program at work. */
   readonly #faults: FaultOnWork[] = [];
@@ -35,6 +37,7 @@ export class WorkCoverage implements Checker {
   readonly #handovers = new Handovers();
   readonly #lostLocks: LostJobLocks;
   readonly #serviceKeys: ServiceKeys | undefined;
+  readonly #lateGrants: LateGrants | undefined;
   #isTapFull = false;
   readonly #contractUse: ContractUse;
   #holds = 0;
@@ -45,9 +48,11 @@ export class WorkCoverage implements Checker {
     this.#serviceKeys = run.begin.witness && new ServiceKeys(run);
     this.#contractUse = new ContractUse(run);
     this.#lostLocks = new LostJobLocks(run);
+    this.#lateGrants = run.begin.witness && new LateGrants(run);
+    this.on = inOrder(this.#on, this.#lateGrants?.on ?? {});
   }
 
-  readonly on: Handlers = {
+  readonly #on: Handlers = {
     opened: (hold) => this.#opened(hold),
     closed: (hold) => this.#closed(hold),
     enter: (event) => {
@@ -115,15 +120,17 @@ export class WorkCoverage implements Checker {
     );
   }
 
-  #missing(): string[] {
+  #missing(before: readonly CheckResult[]): string[] {
     if (this.#isTapFull && this.#run.begin.witness === 'requests')
       return ['The service sent more requests than a history records, so its later holds were not seen. Give it less work.'];
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
+    const lateGrant = hasOverlap(before) ? undefined : this.#lateGrants?.whyUntested;
     const injected = this.#faults.map(({ fault }) => fault.step);
     return [
       ...this.#contractUse.missing,
       ...this.#faults.flatMap(({ whyUntested }) => whyUntested ?? []),
+      ...(lateGrant === undefined ? [] : [lateGrant]),
       ...neverInjected(this.#run.begin.coverage, injected).map(
         (step) => `The fault of step "${step}" never came, and it was to meet somebody at work.`,
       ),
@@ -148,7 +155,7 @@ export class WorkCoverage implements Checker {
     for (const fault of this.#faults) fault.weighRivals((rival) => hasOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true);
     const lost = (this.#serviceKeys ?? this.#lostLocks).findings(before);
     const finding = (text: string): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true });
-    const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing().map(finding)];
+    const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing(before).map(finding)];
     const what = this.#run.begin.lockPer === 'key' ? 'holds that another copy waited for' : 'holds while another copy took new work';
     return {
       name: this.name,
