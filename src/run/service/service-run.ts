@@ -2,7 +2,8 @@
 import { grantsNeeded } from '../../history/quorum.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import type { Begin } from '../../model/event.ts';
-import { hasTrials, type Story } from '../../model/scenario.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { faultsOf, hasTrials, type Story } from '../../model/scenario.ts';
 import { isSteered } from '../../model/service.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
@@ -46,7 +47,10 @@ export const openServiceRun = async (
   const { hasOwnWork } = service;
   const options = customLock.source.service ?? {};
   const witness = await openWitness({ service, options, history, copies: begin.contenders, logs, quorum: grantsNeeded(begin) });
-  const steering = isSteered(service) ? new Steering({ service, usualHold, begin, history, witness, contenders, signal }) : undefined;
+  const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
+  const steering = isSteered(service)
+    ? new Steering({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
+    : undefined;
   const close = (): void => {
     steering?.[Symbol.dispose]();
     witness[Symbol.dispose]();

@@ -30,6 +30,8 @@ const REQUESTS_REMEMBERED = 1_000;
 export interface SteeringOptions {
   readonly service: ServiceTraits;
   readonly usualHold: Millis;
+  /** The story holds grants back until a rival has their key. */
+  readonly withholdsGrants: boolean;
   readonly begin: Begin;
   readonly history: LiveHistory;
   readonly witness: ServiceWitness;
@@ -53,6 +55,9 @@ export class Steering implements Disposable {
   /** For each copy, the `op` of the hold that the nemesis has seen. */
   readonly #shown = new Map<string, number>();
   readonly #requests = new RecentMap<number, 'acquire' | 'release'>(REQUESTS_REMEMBERED);
+  readonly #answered = new RecentMap<number, true>(REQUESTS_REMEMBERED);
+  /** The keys that a server has created, by their requests, until the reply is delivered. */
+  readonly #withheld = new Map<number, EventOf<'change'>>();
 
   constructor(options: SteeringOptions) {
     this.#options = options;
@@ -126,6 +131,7 @@ export class Steering implements Disposable {
 
   #see(event: HistoryEvent): void {
     this.#leases.observe(event, 0);
+    if (this.#options.withholdsGrants) this.#followWithheldGrants(event);
     if (event.type === 'enter') {
       if (event.key === this.key) void this.#entered(event);
     } else if (event.type === 'exit') this.#exited(event);
@@ -133,6 +139,18 @@ export class Steering implements Disposable {
       if (event.type === 'death') this.#shown.delete(event.contender);
       this.#show(event);
       if (event.type === 'request' || event.type === 'reply') this.#conversed(event);
+    }
+  }
+
+  /** Each thread of a copy may wait for a grant. The story goes on with the first of their keys that a rival takes. */
+  #followWithheldGrants(event: HistoryEvent): void {
+    if (event.type === 'reply' && event.request !== undefined) {
+      this.#answered.set(event.request, true);
+      this.#withheld.delete(event.request);
+    } else if (event.type === 'change' && event.what === 'created' && event.request !== undefined) {
+      if (!this.#answered.has(event.request)) this.#withheld.set(event.request, event);
+    } else if (event.type === 'enter' && this.#exitGates.has(processOf(event.writer)) && this.#shown.size + this.#detained.size === 0) {
+      if ([...this.#withheld.values()].some(({ key, by }) => key === event.key && by !== processOf(event.writer))) this.key = event.key;
     }
   }
 
