@@ -18,6 +18,24 @@ const lock = (seen: Partial<LockTraits>): CustomLock => ({
   traits: { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false, ...seen },
 });
 
+it.each([
+  [3_000, ['kill', 'takeover', 'promotion']],
+  [30_000, ['kill', 'promotion']],
+])('requests the failover of a service only if its lease is too short to wait for one: %i ms', (ownTtl, names) => {
+  const { needs: _, ...rest } = story('queue');
+  const detain = { gate: 'exit', until: 'another-exit', atMost: 900 } as const;
+  const failover: Story = {
+    ...rest,
+    steps: [
+      { name: 'kill', when: { on: 'event', type: 'enter' }, detain, inject: { kind: 'kill', nodes: 'primary' } },
+      { name: 'promotion', when: { on: 'previous' }, await: 'promotion' },
+    ],
+  };
+  const service = { hasOwnWork: false, busiestKey: 'orders', locks: { pattern: 'orders', releases: ['DEL'] } };
+  const { steps } = forCustomLock(failover, lock({ ownTtl, jobDuration: 200, service }), undefined, 'mine');
+  expect(steps.map(({ name }) => name)).toEqual(names);
+});
+
 it('lets held answers arrive after the lease, for locks that ask something before they write their key', () => {
   const { needs: _, ...rest } = story('queue');
   const held: Story = {

@@ -52,7 +52,7 @@ it('counts the GET before a DEL as the start of the release, and no renewal', ()
 it('finds one holder at a time if a release overtakes an earlier request of another thread', () => {
   const lines = new TapLines().takes('c1', 'a').wait(100).sends('c1', 'SET NX', 'a').releases('c1', 'a');
   lines.line({ type: 'change', node: 'redis-1', key: 'a', what: 'created', by: 'c1', request: 2, ttl: 1_000 });
-  expect(traitsOf(lines.wait(100).releases('c1', 'a').takes('c1', 'a').wait(100).releases('c1', 'a')).service?.busiestKey).toBe('a');
+  expect(traitsOf(lines.wait(100).releases('c1', 'a').takes('c1', 'a').wait(100).releases('c1', 'a'))?.service?.busiestKey).toBe('a');
 });
 
 it('refuses a semaphore', () => {
