@@ -118,7 +118,11 @@ describe('a service', () => {
       history.line('tap', { type: 'request', ...on, id: 9, topic: 'lock', shape: 'SET NX', text: `SET ${KEY} token NX` });
       history.line('tap', { type: 'change', node: NODE, key: KEY, what: 'created', by: 'c1', request: 9, ttl: 1_000 });
       history.wait(timeout).line('tap', { type: 'connection', ...on, state: 'closed' });
-      history.wait(1_000).changes('expired').fault('hold', 'heal').fault('hold', 'healed');
+      const rival = { by: 'c2', node: NODE, connection: 3 };
+      history.line('tap', { type: 'request', ...rival, id: 10, topic: 'lock', shape: 'SET NX', text: 'SET order:8 token NX' }).wait(1_100);
+      history.line('tap', { type: 'change', node: NODE, key: 'order:8', what: 'created', by: 'c2', request: 10, ttl: 1_000 });
+      history.line('tap', { type: 'reply', ...rival, request: 10, text: 'OK' });
+      history.changes('expired').fault('hold', 'heal').fault('hold', 'healed');
       return (await history.takes('c2').wait(100).releases('c2').judged()).verdict;
     };
     expect([await withTimeout(500), await withTimeout(1_500)]).toEqual(['holds', 'inconclusive']);

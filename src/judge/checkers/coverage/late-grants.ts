@@ -16,7 +16,7 @@ export class LateGrants {
   readonly #run: RunState;
   readonly #unanswered = new RecentMap<number, EventOf<'request'>>(REQUESTS_REMEMBERED);
   /** By connection: the request that has created a key, and still waits for its reply. */
-  readonly #withheld = new Map<number, EventOf<'request'>>();
+  readonly #withheld = new Map<number, EventOf<'request'> & { readonly grantedAt: Nanos }>();
   #timeout: string | undefined;
   #wasDelivered = false;
 
@@ -26,17 +26,19 @@ export class LateGrants {
 
   readonly on: Handlers = {
     request: (event) => this.#unanswered.set(event.id, event),
-    change: ({ what, ttl, request = -1 }) => {
+    change: ({ what, ttl, request = -1, at }) => {
       const grant = this.#unanswered.get(request);
       if (!grant || what !== 'created' || ttl === undefined) return;
-      if (this.#run.faults.lasting.some(({ kind }) => effectsOf(kind).holdsReplies)) this.#withheld.set(grant.connection, grant);
+      const holdsReplies = this.#run.faults.lasting.some(({ kind }) => effectsOf(kind).holdsReplies);
+      if (holdsReplies) this.#withheld.set(grant.connection, { ...grant, grantedAt: at });
     },
     reply: ({ connection, request = -1, at }) => {
       this.#unanswered.delete(request);
       const grant = this.#withheld.get(connection);
       if (grant?.id !== request) return;
       this.#withheld.delete(connection);
-      this.#wasDelivered ||= this.#isLate(grant.at, at);
+      // The request itself may have been held back, and its grant is fresh then.
+      this.#wasDelivered ||= this.#isLate(grant.grantedAt, at);
     },
     connection: ({ connection, state, by, at }) => {
       const grant = this.#withheld.get(connection);
@@ -46,8 +48,8 @@ export class LateGrants {
     },
   };
 
-  #isLate(sentAt: Nanos, at: Nanos): boolean {
-    return at - sentAt > nanos(this.#run.begin.ttl ?? Number.POSITIVE_INFINITY);
+  #isLate(since: Nanos, at: Nanos): boolean {
+    return at - since > nanos(this.#run.begin.ttl ?? Number.POSITIVE_INFINITY);
   }
 
   /** In words; undefined if nothing is missing. */
