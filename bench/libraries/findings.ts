@@ -5,7 +5,7 @@ import type { FindResult, Result } from '../harness/results.ts';
 import type { Row } from './libraries.ts';
 
 /** A lock takes a precaution if it passes this scenario, and no run shows that it lacks it. */
-const SCENARIO_FOR: Readonly<Record<PrecautionName, string>> = {
+export const SCENARIO_FOR: Readonly<Record<PrecautionName, string>> = {
   'no-renewal': 'long-work',
   'no-validity-check': 'pause-holder-before',
   'no-lost-signal': 'cut-off-holder',

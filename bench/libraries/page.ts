@@ -5,7 +5,7 @@ import { plural } from '../../src/model/phrases.ts';
 import { code, methodsOf, table } from '../harness/markdown.ts';
 import type { Find } from '../harness/observation.ts';
 import type { Result } from '../harness/results.ts';
-import type { Findings } from './findings.ts';
+import { type Findings, SCENARIO_FOR } from './findings.ts';
 import type { Row } from './libraries.ts';
 
 const COLUMNS: Readonly<Record<PrecautionName, string>> = {
@@ -16,9 +16,10 @@ const COLUMNS: Readonly<Record<PrecautionName, string>> = {
 const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 
 const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
-These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.`;
+These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.
+[Bugs found](bugs-found.md) has each bug's place in the source, and a reproduction. The machine was busy, which alone can fail \`retry-storm\` or leave a scenario undecided.`;
 
-const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that no run decided it.
+const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
 *Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;
 
 const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes this page. It has the [needs and options](real-bugs.md#run-it) of the other benchmark.
@@ -48,7 +49,11 @@ const precautionCell = (rows: readonly Findings[], name: string): string => {
   const isPlain = ({ row }: Findings): boolean => row.group === 'readme';
   if (taking.some(isPlain)) return lacking.some(isPlain) ? `on ${code(taking.filter(isPlain).map(({ row }) => row.on))}` : 'yes';
   if (taking[0]) return `with *${taking[0].row.variant}*`;
-  return lacking.length > 0 ? 'no' : '–';
+  if (lacking.length > 0) return 'no';
+  const scenario = SCENARIO_FOR[name as PrecautionName];
+  const runs = rows.flatMap(({ results }) => results.flatMap(({ scenarios = [] }) => scenarios)).filter((run) => run.scenario === scenario);
+  if (runs.some(({ verdict }) => verdict === 'violated')) return `fails \`${scenario}\``;
+  return runs.length > 0 ? 'not decided' : '–';
 };
 
 const cellsOf = (rows: readonly [Findings, ...Findings[]]): string[] => {

@@ -107,13 +107,16 @@ const neverReconnects = (turn: Turn, { from, to }: TimeSpan, bound: Nanos, evide
   };
 };
 
-/** `bound`: how long it may sleep beside a free lock. */
-const adviceOnSleep = (wasCutOff: boolean, hasUndone: boolean): string => {
-  if (wasCutOff) return 'After a connection was lost, set the watch again and read the lock again.';
-  if (hasUndone) return 'After you undo an attempt, try again by yourself. The lock is free, so no release will wake you.';
-  return 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.';
+/** The last advice fits any wait without end. The others name a cause, so each needs its evidence. */
+const adviceOnSleep = (seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 'listens', boolean>>): string => {
+  if (seen.isSilentSinceCut) return 'After a connection was lost, set the watch again and read the lock again.';
+  if (seen.hasUndone) return 'After you undo an attempt, try again by yourself. The lock is free, so no release will wake you.';
+  if (seen.listens)
+    return 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.';
+  return 'Put a time limit on every wait inside an acquire. When it runs out, try again or fail.';
 };
 
+/** `bound`: how long it may sleep beside a free lock. */
 const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
   const { to, turns } = stall;
   const { from, last, place } = opening;
@@ -133,7 +136,11 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
     contenders: [asker],
     key,
     text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${asker} did not take the lock.`,
-    advice: adviceOnSleep(cutOffAt !== undefined, undoing !== undefined),
+    advice: adviceOnSleep({
+      isSilentSinceCut: cutOffAt !== undefined && evidence.lockExchanges(process, cutOffAt, to - LAG).length === 0,
+      hasUndone: undoing !== undefined,
+      listens: cutOffAt === undefined && evidence.exchanges(process, turn.from, to).some(({ listens }) => listens),
+    }),
     proof: [
       ...askLine(turn),
       ...before.map((exchange) => exchangeLine(exchange, exchange === undoing ? 'and its own key is gone' : undefined)),
