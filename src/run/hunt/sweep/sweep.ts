@@ -110,7 +110,8 @@ export class Sweep {
       if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
       const undecided = new Set<PlannedTrial | undefined>();
       // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
-      const telling = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime);
+      // A broken duty has its proof all the same: no timeout excuses a hang.
+      const telling = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
       for (const suspicion of telling) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
       const tried = judged.filter((trial) => !undecided.has(trial));
       this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
