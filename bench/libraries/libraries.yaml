@@ -108,6 +108,7 @@
   version: "1.1.2"
   worker: { sources: [etcd3.mjs], package: etcd3, with: { "@grpc/grpc-js": "1.14.7" } }
   usage: "`client.lock(name).do(…)`"
+  note: Its election has [a bug](bugs-found.md#etcd3-a-candidate-waits-for-its-own-key) that depends on a race, which a hunt can miss.
   rows:
     - { on: etcd-single }
     - { on: etcd-single, variant: election, setting: "`election()`, and the campaign's `error` event" }

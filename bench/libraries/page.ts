@@ -17,7 +17,7 @@ const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 
 const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.
-[Bugs found](bugs-found.md) has each bug's place in the source, and a reproduction. The machine was busy, which alone can fail \`retry-storm\` or leave a scenario undecided.`;
+[Bugs found](bugs-found.md) says which bugs were traced to the source and reproduced. The machine was busy, which alone can fail \`retry-storm\` or leave a scenario undecided.`;
 
 const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
 *Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;

@@ -5,7 +5,7 @@ name: lost-wake-up-1
 sentence: A waiter sleeps on although the lock is free.
 story: |-
   The lock was free for 7.8 s without a fault, and c1 did not take the lock.
-  Nobody was granted rueidislock:0:orders for 6.9 s, though c1 wanted it and the server was up.
+  Nobody was granted rueidislock:0:orders for 7.0 s, though c1 wanted it and the server was up.
 stories:
   single:
     options: { timeout: "20000" }
