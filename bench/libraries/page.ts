@@ -10,7 +10,7 @@ import type { Row } from './libraries.ts';
 
 const COLUMNS: Readonly<Record<PrecautionName, string>> = {
   'no-renewal': 'renews its lease',
-  'no-validity-check': 'checks the time left',
+  'no-validity-check': 'refuses a late grant',
   'no-lost-signal': 'signals a loss',
 };
 const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];

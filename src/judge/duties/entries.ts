@@ -3,7 +3,6 @@ import type { TimeSpan } from '../../history/time-span.ts';
 import type { EventOf } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
-import type { Needed } from './routine.ts';
 import { NEVER } from './turns.ts';
 
 type Numbered<T> = T & { readonly line: number };
@@ -31,6 +30,13 @@ export interface Entry {
   ended?: Change;
   readonly from: Nanos;
   to: Nanos;
+}
+
+/** The part of the record that a duty may still need. */
+export interface NeededRecord {
+  hasEntry(entry: Entry): boolean;
+  /** Whether the requests and connections of this process at this time are needed. */
+  hasTraffic(process: string, at: Nanos): boolean;
 }
 
 export const STORE = '';
@@ -64,7 +70,7 @@ export class Entries {
   };
 
   /** Forgets all else. A request without a reply may still have an effect. */
-  retain({ hasEntry, hasTraffic }: Needed): void {
+  retain({ hasEntry, hasTraffic }: NeededRecord): void {
     this.all = this.all.filter(hasEntry);
     this.connections = this.connections.filter(({ by, at }) => hasTraffic(by, at));
     for (const { id, by, at, reply } of this.exchanges.values())

@@ -5,7 +5,7 @@
  */
 import type { TimeSpan } from '../../history/time-span.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import type { Change, Entry } from './entries.ts';
+import type { Change, Entry, NeededRecord } from './entries.ts';
 import { type Evidence, indexBy, LAG } from './evidence.ts';
 import { keepAlives } from './keep.ts';
 import { NEVER, type Turn } from './turns.ts';
@@ -15,11 +15,8 @@ const MARGIN: Nanos = nanos(1_000);
 const RECENT: Nanos = nanos(10_000);
 
 /** The part of the evidence that a duty may still need. */
-export interface Needed {
+interface Needed extends NeededRecord {
   hasTurn(turn: Turn): boolean;
-  hasEntry(entry: Entry): boolean;
-  /** Whether the requests and connections of this process at this time are needed. */
-  hasTraffic(process: string, at: Nanos): boolean;
 }
 
 const changesOf = ({ created, updates, ended }: Entry): Change[] => [created, ...updates, ...(ended ? [ended] : [])];
