@@ -1,7 +1,7 @@
 /**
  * Finds attempts that failed because servers without a fault did not answer in time. Either the machine was too slow or the lock's timeout is too short.
- * Since the two cannot be told apart, such attempts are no evidence of a standstill. A built-in lock reports its timeouts. For any other lock, the tap
- * shows them: the client closes its connection before the reply.
+ * A history cannot tell these causes apart, so a timed-out attempt is no evidence of a standstill.
+ * A built-in lock reports its timeouts. A custom lock's timeout shows at the tap, as a connection that closes before the reply.
  */
 
 import type { RunState } from '../../../history/run-state.ts';
@@ -15,18 +15,19 @@ const ATTEMPTS_REMEMBERED = 10_000;
 /** The reason why a standstill in such a time does not count. */
 export const SILENCE = 'most attempts were not answered in time, by servers that no fault had touched';
 
-interface Outcome {
+/** The end of an attempt or a request. */
+interface Sample {
   readonly at: Nanos;
   readonly dueToSilence: boolean;
 }
 
-const remember = (outcomes: Outcome[], outcome: Outcome): void => {
-  outcomes.push(outcome);
-  if (outcomes.length >= 2 * ATTEMPTS_REMEMBERED) outcomes.splice(0, ATTEMPTS_REMEMBERED);
+const remember = (samples: Sample[], sample: Sample): void => {
+  samples.push(sample);
+  if (samples.length >= 2 * ATTEMPTS_REMEMBERED) samples.splice(0, ATTEMPTS_REMEMBERED);
 };
 
-const wereMostSilent = (outcomes: readonly Outcome[], from: Nanos, to: Nanos): boolean => {
-  const within = outcomes.filter(({ at }) => at >= from && at <= to);
+const wereMostSilent = (samples: readonly Sample[], from: Nanos, to: Nanos): boolean => {
+  const within = samples.filter(({ at }) => at >= from && at <= to);
   return 2 * within.filter(({ dueToSilence }) => dueToSilence).length > within.length;
 };
 
@@ -34,8 +35,8 @@ const connectionOf = ({ by, node, connection }: EventOf<'request' | 'reply' | 'c
 
 export class SilentServers {
   readonly #run: RunState;
-  readonly #attempts: Outcome[] = [];
-  readonly #requests: Outcome[] = [];
+  readonly #attempts: Sample[] = [];
+  readonly #requests: Sample[] = [];
   /** By connection: when the request was sent that waits for its reply. */
   readonly #pending = new Map<string, Nanos>();
 
