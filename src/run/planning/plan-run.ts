@@ -42,6 +42,7 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   const definition = typeof lockOrName === 'string' ? findByName('lock', lockOrName, LOCKS) : lockOrName;
   const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
   const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
+  // This adapter comes first: it decides whether the story fits.
   const original = isReplay ? chosen : withDeathAtEntry(chosen, contract, definition);
   checkFit(scenario.name, { story: original, topology, lock: definition, contract, externalServers, holdTime, isReplay });
   // With `--on zookeeper`, a custom lock also runs on a single ZooKeeper where the scenario needs one.

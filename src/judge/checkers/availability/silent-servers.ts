@@ -31,14 +31,12 @@ const wereMostSilent = (samples: readonly Sample[], from: Nanos, to: Nanos): boo
   return 2 * within.filter(({ dueToSilence }) => dueToSilence).length > within.length;
 };
 
-const connectionOf = ({ by, node, connection }: EventOf<'request' | 'reply' | 'connection'>): string => `${by} ${node} ${connection}`;
-
 export class SilentServers {
   readonly #run: RunState;
   readonly #attempts: Sample[] = [];
   readonly #requests: Sample[] = [];
   /** By connection: when the request was sent that waits for its reply. */
-  readonly #pending = new Map<string, Nanos>();
+  readonly #pending = new Map<number, Nanos>();
 
   constructor(run: RunState) {
     this.#run = run;
@@ -48,7 +46,7 @@ export class SilentServers {
     'fail acquire': (event) => this.#refused(event),
     'info acquire': (event) => this.#refused(event),
     request: (event) => {
-      if (!event.listens) this.#pending.set(connectionOf(event), event.at);
+      if (!event.listens) this.#pending.set(event.connection, event.at);
     },
     reply: (event) => this.#settled(event),
     connection: (event) => {
@@ -66,9 +64,9 @@ export class SilentServers {
 
   #settled(event: EventOf<'reply' | 'connection'>): void {
     const { faults, servers } = this.#run;
-    const sentAt = this.#pending.get(connectionOf(event));
+    const sentAt = this.#pending.get(event.connection);
     if (sentAt === undefined) return;
-    this.#pending.delete(connectionOf(event));
+    this.#pending.delete(event.connection);
     const isAbandoned = event.type === 'connection';
     if (isAbandoned && faults.all.some((fault) => fault.healedAt >= sentAt && servers.hitBy(fault).includes(event.node))) return;
     remember(this.#requests, { at: event.at, dueToSilence: isAbandoned });

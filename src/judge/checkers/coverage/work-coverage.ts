@@ -120,12 +120,12 @@ export class WorkCoverage implements Checker {
     );
   }
 
-  #missing(before: readonly CheckResult[]): string[] {
+  #missing(overlapped: boolean): string[] {
     if (this.#isTapFull && this.#run.begin.witness === 'requests')
       return ['The service sent more requests than a history records, so its later holds were not seen. Give it less work.'];
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
-    const lateGrant = hasOverlap(before) ? undefined : this.#lateGrants?.whyUntested;
+    const lateGrant = overlapped ? undefined : this.#lateGrants?.whyUntested;
     const injected = this.#faults.map(({ fault }) => fault.step);
     return [
       ...this.#contractUse.missing,
@@ -152,10 +152,11 @@ export class WorkCoverage implements Checker {
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
-    for (const fault of this.#faults) fault.weighRivals((rival) => hasOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true);
+    const overlapped = hasOverlap(before);
+    for (const fault of this.#faults) fault.weighRivals((rival) => overlapped || this.#serviceKeys?.wasKeptOut(rival) === true);
     const lost = (this.#serviceKeys ?? this.#lostLocks).findings(before);
     const finding = (text: string): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true });
-    const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing(before).map(finding)];
+    const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing(overlapped).map(finding)];
     const what = this.#run.begin.lockPer === 'key' ? 'holds that another copy waited for' : 'holds while another copy took new work';
     return {
       name: this.name,
