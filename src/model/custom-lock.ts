@@ -47,6 +47,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    * - `null`: it has no lease. It ends with its connection, or never.
    */
   readonly ownTtl?: Millis | null;
+  /** Its key never expires. The value is the time at which its lease ends, and the next holder takes the key over. */
+  readonly leaseInValue?: true;
   /** LOCK_TTL_MS while the preflight measured its lease. Only on servers of an unknown protocol. */
   readonly askedTtl?: Millis;
   /** The names of the user's servers, where no server shows the lock. */
@@ -98,8 +100,9 @@ export const fixedLease = ({ ownTtl }: LockTraits): Millis | undefined => ownTtl
 export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
   traits.askedTtl ?? (fixedLease(traits) === undefined ? ofStory : PREFLIGHT_TTL);
 
-/** A key that never expires, and belongs to no session, may have a value that says when the lease ends: the old SETNX and GETSET. */
-export const hasHiddenLease = ({ on, traits }: CustomLock): boolean => can(on, 'redis') && !hasLease(traits) && !traits.renews;
+/** A key that never expires, and belongs to no session, may have a lease in its value, also in a form that the preflight cannot read. */
+export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
+  traits.leaseInValue === true || (can(on, 'redis') && !hasLease(traits) && !traits.renews);
 
 export const isSelfDriven = (traits: LockTraits | undefined): boolean => traits?.jobDuration !== undefined;
 

@@ -126,7 +126,7 @@ const connect = async (
     // The value of a key with several holders does not show this contender's lease.
     key: hasOneHolder(contract) ? key : undefined,
     ttl,
-    hasLease: !clients.sessions && (!traits || hasLease(traits)),
+    hasLease: !clients.sessions && (!traits || (hasLease(traits) && !traits.leaseInValue)),
     attemptLength: isSeen ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders) : UNSEEN_ATTEMPT,
   };
 };

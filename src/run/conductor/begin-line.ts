@@ -29,6 +29,7 @@ export const beginLineOf = (
   const { grants, needs } = ARRANGEMENTS[topology];
   const traits = lock.customLock?.traits;
   const hasSessions = clientsOf(topology)?.sessions === true;
+  const expires = lock.lease && !traits?.leaseInValue;
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
@@ -43,7 +44,7 @@ export const beginLineOf = (
     seed,
     keys,
     ...(contract && { contract }),
-    ...(lock.lease && !isUnseen ? { ttl } : (lock.lease || hasSessions) && { session: ttl }),
+    ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),
     ...(isUnseen && { unseen: true }),
     ...((traits ? traits.renews : hasSessions) && { renewed: true }),

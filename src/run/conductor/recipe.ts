@@ -41,6 +41,7 @@ const manners = z.object({
   cancels: z.literal(true).optional(),
   key: z.string(),
   ownTtl: z.number().positive().nullable().optional(),
+  leaseInValue: z.literal(true).optional(),
   askedTtl: z.number().positive().optional(),
   serverNames: z.array(z.string()).optional(),
   sharesLinks: z.literal(true).optional(),

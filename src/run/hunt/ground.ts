@@ -51,7 +51,7 @@ export const groundOf = (lock: LockDefinition, requested: Millis | undefined): H
   const servers = traits?.servers ?? VOTERS;
   // A lease in the key's value may be fixed too, and no server shows that.
   const hiddenTtl = lock.customLock && hasHiddenLease(lock.customLock) ? PREFLIGHT_TTL : undefined;
-  const fixedTtl = hiddenTtl ?? (traits && fixedLease(traits)) ?? requested;
+  const fixedTtl = (traits && fixedLease(traits)) ?? hiddenTtl ?? requested;
   const canPauseAll = can(topology, 'protocol') && !can(topology, 'succession');
   return {
     topology,

@@ -40,6 +40,8 @@ describe('an unfit scenario is refused with its reason', () => {
       /^cut-off-holder needs a module with `extend`, so that the test controls each renewal/,
     ],
     ['ignore-validity', module(), /^ignore-validity tests a holder that works for longer than its lease, not the lock/],
+    ['pause-holder-before', program({ leaseInValue: true }), /^pause-holder-before waits for a key to expire/],
+    ['lost-connection', program({ leaseInValue: true }), /^lost-connection needs a module with `extend`/],
     ['fenced-holder', program(), /gives no fencing token/],
     [
       'node-crash-minority',
@@ -49,6 +51,11 @@ describe('an unfit scenario is refused with its reason', () => {
   ])('%s', (name, customLock, message) => {
     expect(() => plan(name, customLock)).toThrow(message);
   });
+});
+
+it('pauses a holder past a lease that is in the value of its key', () => {
+  const leases = [{}, { ownTtl: 30_000 }].map((own) => plan('pause-holder', program({ leaseInValue: true, ...own })).story.workload.ttl);
+  expect(leases).toEqual([7_000, 30_000]);
 });
 
 it('waits for a long lease only if that is its own, and the story needs its end', () => {

@@ -93,7 +93,7 @@ const LEAST_STEPS = 3;
 const leaseOf = ({ workload }: Story, customLock: CustomLock, requested: Millis | undefined): Millis => {
   const { on, traits } = customLock;
   const least = LEAST_STEPS * (clientsOf(on)?.leaseStep ?? 1);
-  const lease = hasHiddenLease(customLock) ? (requested ?? PREFLIGHT_TTL) : (traits.ownTtl ?? requested);
+  const lease = traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
   if (lease !== undefined && lease < least)
     throw new UsageError(`a lease of ${lease / 1_000} s is too short to observe: ${ARRANGEMENTS[on].words} reports whole seconds`, {
       hint: `Use ${least / 1_000} s or more.`,

@@ -15,6 +15,7 @@ import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
+import { leaseInValue } from './lease-in-value.ts';
 import { observeJob, unreadableWorkLog } from './observe-job.ts';
 import { actsAsService, LOAD_HINT, observeService } from './observe-service.ts';
 import {
@@ -248,7 +249,8 @@ const inspectSecondHold = async (
   const value = valueIn(heldAgain, key);
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
-  const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
+  const inValue = can(on, 'redis') && hasOneHolder(contract) && !expires(heldAgain, key) ? leaseInValue(value, bed.wall) : undefined;
+  const lease = session ? await leaseOfSession(bed, key, session) : (inValue ?? leaseOf([held, heldAgain], key));
   // No run will observe the lease of a key with several holders, so its renewal must show here.
   const renews = !session && !hasOneHolder(contract) && (await isRenewed(bed, key, lease));
   if (!session && !hasOneHolder(contract) && !renews) await holdAnew(bed, name, reported.word);

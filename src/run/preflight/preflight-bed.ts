@@ -225,6 +225,11 @@ export class PreflightBed implements AsyncDisposable {
     return clockFrom(this.#origin).now();
   }
 
+  /** In Unix milliseconds. */
+  get wall(): Millis {
+    return clockFrom(this.#origin).wall();
+  }
+
   #doing(text: string): void {
     this.#options.doing(`preflight, ${text}`);
   }

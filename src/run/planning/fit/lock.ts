@@ -99,6 +99,8 @@ const unfitLease: Check = (story, customLock) => {
   // Stories with an expectation for sessions also fit locks without a lease.
   if (!hasLease(traits) && leasesAwaited(story) > 0 && !story.expectOf?.session)
     return 'waits for a lease to end, and this lock has none: it stays until it is released';
+  if (traits.leaseInValue && story.steps.some(({ when }) => when.on === 'key' && when.state === 'absent'))
+    return 'waits for a key to expire, and this lock keeps its lease in the value of its key';
   if (expectsOverrun(story) && !story.steps.some((step) => injects(step, 'stallsHolder')))
     return 'tests a holder that works for longer than its lease, not the lock';
   return undefined;
