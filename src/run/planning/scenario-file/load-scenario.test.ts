@@ -144,3 +144,14 @@ it.each([
   const { scenarios } = await loadScenarios(path);
   expect(scenarios[0]?.stories.single?.needs).toEqual(needs);
 });
+
+it.each([
+  [[{ inject: { kind: 'latency', nodes: 'all', latency: 30 } }], ['renewal']],
+  [[], undefined],
+])('infers that a story with extensions needs a renewed lease only if it has a fault: %j', async (steps, needs) => {
+  const workload = { extend: { every: 500, onRefusal: 'leave' } };
+  const path = join(folder, 'extends.yaml');
+  writeFileSync(path, JSON.stringify({ name: 'mine', stories: { single: { workload, steps, expect: 'holds' } } }));
+  const { scenarios } = await loadScenarios(path);
+  expect(scenarios[0]?.stories.single?.needs).toEqual(needs);
+});
