@@ -1,9 +1,10 @@
 /** After the faults the lock must be seen to work again. */
 import { isGrant } from '../../history/is-grant.ts';
+import { lockModelOf } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { Story } from '../../model/scenario.ts';
-import type { Millis } from '../../model/time.ts';
+import { type Millis, millis } from '../../model/time.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { unlessLate } from '../nemesis/unless-late.ts';
@@ -12,6 +13,15 @@ import type { LiveContention } from './live-contention.ts';
 
 /** Long enough for a program to be started again, and to ask for the lock. */
 const CONTENTION_LIMIT: Millis = 10_000;
+
+/** For an election, and for a waiter that backs off. */
+const HANDOVER_LIMIT: Millis = 8_000;
+
+/** A fault may have orphaned a session. Only a run that outlasts that session can tell it from a lock that is stuck. */
+const sessionPatience = (begin: Begin): Millis => {
+  const { session, evidence, outlivesOwner } = lockModelOf(begin);
+  return session !== undefined && evidence === 'grants' ? millis(outlivesOwner) + HANDOVER_LIMIT : 0;
+};
 
 export interface RecoveryOptions {
   readonly recovery: Story['recovery'];
@@ -36,12 +46,18 @@ export const awaitRecovery = async ({
   const { grants, within, unhealed } = wanted;
   watch.mark();
   contenders.recover();
-  let grantCount = 0;
-  const granted = (event: HistoryEvent): boolean => isGrant(event, begin) && ++grantCount === grants;
-  const recovered = await unlessLate(watch.next(granted, within, signal), undefined, signal);
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
-  if (recovered) log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
-  else log.milestone(RECOVERY, 'missed', `${missedInWords({ seen: grantCount, wanted: grants, within })} ${when}`);
+  const awaitGrants = async (from: Millis, until: Millis): Promise<boolean> => {
+    // Each wait sees all events since the mark.
+    let grantCount = 0;
+    const granted = (event: HistoryEvent): boolean => isGrant(event, begin) && ++grantCount === grants;
+    const last = await unlessLate(watch.next(granted, until - from, signal), undefined, signal);
+    if (last) log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
+    else log.milestone(RECOVERY, 'missed', `${missedInWords({ seen: grantCount, wanted: grants, within: until })} ${when}`);
+    return last !== undefined;
+  };
+  const patience = unhealed ? 0 : sessionPatience(begin);
+  const recovered = (await awaitGrants(0, within)) || (patience > within && (await awaitGrants(within, patience)));
   // Programs that a fault has ended come back one by one. The first may take all these grants alone, which would prove nothing.
   if (recovered && contention.isMissing)
     await unlessLate(
@@ -49,5 +65,5 @@ export const awaitRecovery = async ({
       undefined,
       signal,
     );
-  return recovered !== undefined;
+  return recovered;
 };

@@ -21,8 +21,9 @@ const longestStep = (step: Step, ttl: Millis): Millis => {
   return (step.atLatest ?? limit) + limit + triggerDelay + faultTime + trialTime;
 };
 
+/** The recovery may also wait for an orphaned session, which lasts twice its length. */
 export const deadlineOf = ({ steps, recovery, workload: { ttl } }: Story): Millis =>
-  START_AND_STOP_LIMIT + recovery.within + steps.reduce((sum, step) => sum + longestStep(step, ttl), 0);
+  START_AND_STOP_LIMIT + recovery.within + 2 * ttl + steps.reduce((sum, step) => sum + longestStep(step, ttl), 0);
 
 /** Aborts with `signal`, or with an InfrastructureError after `limit`. Ends when disposed of. */
 export const withDeadline = (limit: Millis, signal: AbortSignal): { readonly signal: AbortSignal } & Disposable => {

@@ -96,7 +96,7 @@ describe('liveness', () => {
 
   describe('with the key of a session', () => {
     const missed = { type: 'milestone', step: 'recovery', what: 'missed', detail: '0 of 2 grants' } as const;
-    const verdictAfter = (wait: number, begin: Partial<Begin>, cause: 'fault' | 'death' | 'nothing' = 'fault', pttl?: number) => {
+    const blocked = (cause: 'fault' | 'death' | 'nothing', pttl?: number) => {
       const nodes = { 'node-1': { value: 'a session', ...(pttl !== undefined && { pttl }) } };
       const story = new HistoryBuilder({ ttl: null })
         .turn('c1')
@@ -106,9 +106,12 @@ describe('liveness', () => {
           .fault('hit', 'inject', { fault: 'refuse', targets: ['c1>node-1'], nodes: ['node-1'] })
           .fault('hit', 'healed', { fault: 'refuse' });
       if (cause === 'death') story.death('c1');
-      return runChecker(Liveness, story.wait(wait).line('nemesis', missed).finish(), { session: 6_000, nodes: ['node-1'], ...begin })
-        .verdict;
+      return story;
     };
+    const verdictOf = (story: HistoryBuilder, begin: Partial<Begin>) =>
+      runChecker(Liveness, story.finish(), { session: 6_000, nodes: ['node-1'], ...begin }).verdict;
+    const verdictAfter = (wait: number, begin: Partial<Begin>, cause: 'fault' | 'death' | 'nothing' = 'fault', pttl?: number) =>
+      verdictOf(blocked(cause, pttl).wait(wait).line('nemesis', missed), begin);
     const [zookeeper, consul] = [{ topology: 'zookeeper-single' }, { topology: 'consul-single' }];
 
     it.each(['fault', 'death'] as const)('is excused for two sessions after a %s, and no longer', (cause) => {
@@ -118,6 +121,14 @@ describe('liveness', () => {
     it("adds the servers' lock delay: the recorded one, or else their default", () => {
       expect([26_000, 28_000].map((wait) => verdictAfter(wait, consul))).toEqual(['inconclusive', 'fail']);
       expect([45_000, 47_000].map((wait) => verdictAfter(wait, { ...consul, lockDelay: 40_000 }))).toEqual(['inconclusive', 'fail']);
+    });
+
+    it('decides an excused miss by the second wait, which undoes no failure', () => {
+      const recovered = { ...missed, what: 'recovered', detail: '2 more grants' } as const;
+      const afterMiss = (cause: 'fault' | 'nothing') => blocked(cause).wait(5_000).line('nemesis', missed);
+      expect(verdictOf(afterMiss('fault').wait(6_000).turn('c2').line('nemesis', recovered), zookeeper)).toBe('pass');
+      expect(verdictOf(afterMiss('fault').wait(15_000).line('nemesis', missed), zookeeper)).toBe('fail');
+      expect(verdictOf(afterMiss('nothing').wait(6_000).turn('c2').line('nemesis', recovered), zookeeper)).toBe('fail');
     });
 
     it('has no excuse without a fault, or if the key never expires', () => {

@@ -1,11 +1,11 @@
 /** Liveness: the lock recovers from the faults, has no standstill, and answers every attempt. */
 
-import { type MissedRecovery, missedRecovery } from '../../../history/recovery.ts';
+import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
-import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
+import type { CheckResult, CheckVerdict, Finding } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
@@ -40,6 +40,8 @@ export class Liveness implements Checker {
   /** The time of the last grant or confirmed extension. */
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
   #recovery: 'in time' | 'failed' | 'not seen' = 'in time';
+  /** A missed recovery for which a key may have blocked the lock. The run may go on until that excuse has ended. */
+  #excused: Finding | undefined;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -70,6 +72,7 @@ export class Liveness implements Checker {
           if (this.#deaths.length > DEATHS_REMEMBERED) this.#deaths.shift();
         },
         milestone: (event, line) => {
+          if (event.step === RECOVERY) this.#withdrawExcused();
           const missed = missedRecovery(event);
           if (missed) this.#judgeRecovery(missed, event, line);
           else if (event.what === 'missed') this.#missedSteps.push(line);
@@ -82,14 +85,22 @@ export class Liveness implements Checker {
     return this.#run.faults.all.length > 0;
   }
 
+  #withdrawExcused(): void {
+    if (!this.#excused) return;
+    this.#findings.remove(this.#excused);
+    this.#excused = undefined;
+    this.#recovery = 'in time';
+  }
+
   /** A holder with a running lease rightly keeps others out, which is no failure of the lock. */
   #judgeRecovery({ seen, wanted, within }: MissedRecovery, { at, detail }: EventOf<'milestone'>, line: number): void {
+    if (this.#recovery !== 'in time') return;
     const from = at - nanos(within);
     const inUse = 2 * this.#inUse.between(from, at, this.#run.holds.unfinished().holds) > nanos(within);
     if (inUse && this.#workedAt > this.#blockingKeys.faultAt) return;
     const why = this.#excuse(inUse, from, at);
     this.#recovery = why === undefined ? 'failed' : 'not seen';
-    this.#findings.add({
+    const finding = this.#findings.add({
       check: this.name,
       text: this.#hadFaults
         ? `The lock ${why === undefined ? 'did not work again' : 'was not seen to work again'}: ${detail}.`
@@ -99,6 +110,7 @@ export class Liveness implements Checker {
       counts: why === undefined,
       ...(why !== undefined && { why }),
     });
+    if (why !== undefined && why === this.#blockingKeys.excuseAt(at)) this.#excused = finding;
   }
 
   /** Another possible reason for the missing grants; undefined if there is none, or if too few servers were running. */
