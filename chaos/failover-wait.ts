@@ -22,7 +22,20 @@ const all: Story = {
   workload,
   steps: [
     { name: 'cut', when: { on: 'gate', gate: 'acquire', after: 2 }, limit: 30_000, inject: { kind: 'cut-replication', to: ['redis-7'] } },
-    { name: 'kill', when: { on: 'event', type: 'invoke', count: 6 }, limit: 30_000, inject: { kind: 'kill', nodes: 'primary' } },
+    {
+      name: 'cut-other',
+      when: { on: 'event', type: 'invoke', count: 6 },
+      limit: 30_000,
+      inject: { kind: 'cut-replication', to: ['redis-8'] },
+    },
+    // A lock that ignores WAIT enters now. Its first holder may have been confirmed before the cut.
+    {
+      name: 'kill',
+      when: { on: 'event', type: 'enter', count: 2 },
+      atLatest: 5_000,
+      refusable: true,
+      inject: { kind: 'kill', nodes: 'primary' },
+    },
     { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 50_000 },
   ],
   // The old primary must become a replica first, and sentinels may be in TILT for 30 s.
@@ -48,7 +61,7 @@ export default [
     sentence: 'A lock that waits for all replicas, and is refused while one lags.',
     story:
       'As failover-wait, but the lock needs both replicas. WAIT reports only one, so the attempt fails and is rolled back. ' +
-      'This is safe, but the lock is unavailable while a replica lags.',
+      'This is safe, but the lock is unavailable while a replica lags. Before the primary dies, the other replica is cut off too. A lock that enters then ignores WAIT.',
     sources,
     locks: ['sentinel'],
     stories: { sentinel: all },

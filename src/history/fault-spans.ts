@@ -20,6 +20,8 @@ export interface FaultSpan {
   readonly targets: readonly string[];
   /** How long it was to last, if the story says so. */
   readonly meantFor: Millis | undefined;
+  /** Of a cut. */
+  readonly direction: EventOf<'fault'>['direction'];
   /** From here on the fault may act. */
   readonly injectAt: Nanos;
   readonly injectLine: number;
@@ -109,8 +111,8 @@ export class FaultSpans {
     return fault;
   }
 
-  #inject({ step, fault: kind, detail: words, nodes, targets, at, meantFor }: EventOf<'fault'>, line: number): void {
-    const injected = { step, kind, words, nodes, targets, meantFor, injectAt: at, injectLine: line, judged: false };
+  #inject({ step, fault: kind, detail: words, nodes, targets, at, meantFor, direction }: EventOf<'fault'>, line: number): void {
+    const injected = { step, kind, words, nodes, targets, meantFor, direction, injectAt: at, injectLine: line, judged: false };
     const fault: FaultSpan = { ...injected, provedAt: NEVER, healAt: NEVER, healedAt: NEVER, healedLine: NEVER };
     this.all.push(fault);
     this.#lasting.set(step, fault);

@@ -134,6 +134,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     nodes: list(text),
     detail: text,
     meantFor: optional(number),
+    direction: optional(oneOf('upstream', 'downstream', 'both')),
   }),
   milestone: fields({
     step: text,

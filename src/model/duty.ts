@@ -14,7 +14,7 @@ export const BREACHES = {
   'grant:out-of-turn': { duty: 'enter only on a grant', title: 'It enters while another contender is ahead of it in the queue' },
   'grant:lost-place': { duty: 'enter only on a grant', title: 'It enters after its place in the queue is gone' },
   'grant:minority': { duty: 'enter only on a grant', title: 'It enters with the grants of a minority of the servers' },
-  'grant:ignored-wait': { duty: 'enter only on a grant', title: 'It sends WAIT, and enters although no replica has its key' },
+  'grant:ignored-wait': { duty: 'enter only on a grant', title: 'It sends WAIT, and enters although too few replicas have its key' },
   'release:foreign-delete': { duty: 'touch only your own', title: "It deletes another holder's key" },
   'release:foreign-overwrite': { duty: 'touch only your own', title: "It overwrites another holder's key" },
   'release:foreign-renewal': { duty: 'touch only your own', title: "It prolongs another holder's key" },

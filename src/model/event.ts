@@ -294,6 +294,8 @@ export interface FaultLine {
   readonly detail: string;
   /** inject: how long the fault is to last, if the story says so. */
   readonly meantFor?: Millis;
+  /** inject of a `cut`: it holds back requests (upstream), replies (downstream) or both. */
+  readonly direction?: 'upstream' | 'downstream' | 'both';
 }
 
 /**

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { KEY } from '../../history/history-builder.fixture.ts';
 import { nanos } from '../../model/time.ts';
+import { breachesIn } from './breaches.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
 type Case = readonly [what: string, talk: () => Talk, breach?: string];
@@ -25,8 +26,29 @@ const inLine = () => queue().take('c2', place('b')).ask('c1').send('c1', 'create
 const leaveLine = (talk: Talk) => talk.give('c2', () => talk.send('c2', 'delete', 'ok', { ...DELETED, entry: 'b' }));
 
 describe('enter only on a grant', () => {
-  const waited = (answer: string) =>
-    new Talk({ topology: 'sentinel' }).ask('c1').send('c1', 'SET', 'OK', CREATED).send('c1', 'WAIT 1 100', answer).enter('c1');
+  const waited = (answer: string, wanted = 1) =>
+    new Talk({ topology: 'sentinel', nodes: THREE })
+      .ask('c1')
+      .send('c1', 'SET', 'OK', CREATED)
+      .send('c1', `WAIT ${wanted} 100`, answer)
+      .enter('c1');
+  const failedOver = (talk: Talk) => talk.wait(500).ask('c2').send('c2', 'SET', 'OK', CREATED, { node: 'redis-2' }).enter('c2');
+  const expiresAsFirst = (talk: Talk) =>
+    talk
+      .wait(500)
+      .change({ ...EXPIRED, entry: 'a' })
+      .wait(100);
+  /** c1 reads the queue when it is first, and the reply comes when its place has expired. */
+  const readsAcrossCut = (direction: 'upstream' | 'downstream' | 'both', isProved = true) => {
+    const fault = { type: 'fault', step: 'cut', fault: 'cut', targets: ['c1>redis-1'], nodes: ['redis-1'], detail: 'cut' } as const;
+    const talk = inLine().line('nemesis', { ...fault, phase: 'inject', direction });
+    const prove = () => talk.line('nemesis', { ...fault, phase: 'proved' });
+    if (isProved) prove();
+    leaveLine(talk).send('c1', 'read', undefined);
+    if (!isProved) prove();
+    expiresAsFirst(talk).line('nemesis', { ...fault, phase: 'healed' });
+    return talk.answer('c1', '0 keys').enter('c1');
+  };
   judge([
     ['a refusal is ignored', () => new Talk().take('c2').ask('c1').send('c1', 'SET', 'nil').enter('c1'), 'grant:no-grant'],
     [
@@ -68,7 +90,49 @@ describe('enter only on a grant', () => {
     ['its place has expired', () => leaveLine(inLine().change({ ...EXPIRED, entry: 'a' })).enter('c1'), 'grant:lost-place'],
     ['no replica has confirmed', () => waited('0'), 'grant:ignored-wait'],
     ['a replica has confirmed', () => waited('1')],
+    ['one of two replicas has confirmed', () => waited('1', 2)],
+    ['the replica that had not confirmed takes over', () => failedOver(waited('1', 2)), 'grant:ignored-wait'],
+    ['it had asked for no more than it got', () => failedOver(waited('1'))],
+    [
+      'it reads the queue when its place has expired',
+      () => expiresAsFirst(leaveLine(inLine())).send('c1', 'read', '0 keys').enter('c1'),
+      'grant:lost-place',
+    ],
+    ['its place expires after it has read the queue', () => expiresAsFirst(leaveLine(inLine()).send('c1', 'read', '1 key')).enter('c1')],
+    ['a cut holds its request until its place has expired', () => readsAcrossCut('both'), 'grant:lost-place'],
+    ['a cut of requests alone is proved only afterwards', () => readsAcrossCut('upstream', false), 'grant:lost-place'],
+    ['a cut holds only the reply', () => readsAcrossCut('downstream')],
+    ['the cut may have held only the reply', () => readsAcrossCut('both', false)],
   ]);
+});
+
+describe('advice', () => {
+  const adviceOn = (talk: Talk) => breachesIn(talk.evidence).map(({ breach }) => breach?.advice);
+
+  it.each([
+    ['put a', /its own identity/],
+    ['put b', /Enter only on a reply/],
+  ])('on an entry without a grant fits the request "%s"', (request, advice) => {
+    const talk = queue().ask('c2').send('c2', 'put a', 'ok', place('a')).enter('c2').ask('c1').send('c1', request, 'failed').enter('c1');
+    expect(adviceOn(talk)).toEqual([expect.stringMatching(advice)]);
+  });
+
+  it.each([
+    [
+      'a lost connection',
+      (talk: Talk) => talk.disconnect('c1').send('c1', 'ping', 'ok', undefined, { topic: 'heartbeat' }),
+      /set the watch again/,
+    ],
+    [
+      'an undone attempt',
+      (talk: Talk) => talk.send('c1', 'SET', 'OK', CREATED).send('c1', 'DEL', '1', DELETED),
+      /After you undo an attempt/,
+    ],
+    ['a subscription', (talk: Talk) => talk.send('c1', 'BLPOP', undefined, undefined, { listens: true }), /Begin to listen first/],
+    ['nothing', (talk: Talk) => talk, /Put a time limit/],
+  ])('on a waiter that sleeps after %s', (_, before, advice) => {
+    expect(adviceOn(before(new Talk().ask('c1')).wait(8_000))).toEqual([expect.stringMatching(advice)]);
+  });
 });
 
 describe('touch only your own', () => {
@@ -94,6 +158,8 @@ describe('heed a refusal', () => {
       .send('c1', 'renew', '1', RENEWED)
       .during('c1>redis-1', (talk) => talk.wait(1_000).change(EXPIRED));
   const refusedTwice = () => lost().send('c1', 'renew', '0').wait(300).send('c1', 'renew', '0');
+  const neverRenewed = (request: string, reply: string) =>
+    new Talk().take('c1').wait(1_000).change(EXPIRED).send('c1', request, reply).wait(300).send('c1', request, reply).wait(600);
   const onMinority = () => {
     const talk = heldOnThree().send('c1', 'renew', '1', RENEWED);
     return talk.during('c1>redis-2', () => talk.wait(1_000).change(EXPIRED, 'redis-2').change(EXPIRED, 'redis-3'));
@@ -101,6 +167,14 @@ describe('heed a refusal', () => {
   judge([
     ['a renewal sets the key again', () => lost().send('c1', 'renew', '1', CREATED).wait(600).give('c1'), 'continuity:silent-retake'],
     ['it then reports the loss', () => lost().send('c1', 'renew', '1', CREATED).wait(100).lose('c1')],
+    [
+      'it sets the key again after a rival has held it, and leaves at once',
+      () => lost().take('c2').give('c2').send('c1', 'renew', '1', CREATED).wait(20).give('c1').take('c1'),
+      'continuity:silent-retake',
+    ],
+    ['no rival has held it, and it leaves at once', () => lost().send('c1', 'renew', '1', CREATED).wait(20).give('c1')],
+    ['its first renewals are refused', () => neverRenewed('script d75bb8', '0'), 'continuity:ignored-refusal'],
+    ['it only reads its key', () => neverRenewed('GET', 'nil')],
     ['it goes on after two refusals', () => refusedTwice().wait(600), 'continuity:ignored-refusal'],
     ['it reports the second refusal', () => refusedTwice().wait(100).lose('c1')],
     ['it stops renewing after one refusal', () => lost().send('c1', 'renew', '0').wait(2_000)],
@@ -118,12 +192,19 @@ describe('keep it', () => {
     leases.reduce((talk, ttl) => talk.wait(500).send('c1', 'renew', '1', { what: 'renewed', ttl }), new Talk().take('c1'));
   const secondHold = () => new Talk().take('c1').wait(300).send('c1', 'renew', '1', RENEWED).give('c1').take('c1');
   const afterLateRenewal = () => new Talk().take('c1').wait(1_000).change(EXPIRED).send('c1', 'renew', '0').give('c1').take('c1');
+  const afterOutage = () => heldOnThree().during('c1>redis-2', (talk) => talk.wait(50));
   const givenUp = (talk: Talk) => onEach(talk, THREE.slice(1), 'c1', 'DEL', '1', DELETED).lose('c1');
   judge([
     ['it deletes its key and works on', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(800), 'continuity:early-release'],
     ['it deletes its key and reports that', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(20).lose('c1')],
     ['it gives up because one of three fails', () => heldOnThree().during('c1>redis-1', givenUp), 'continuity:early-release'],
     ['it gives up because two of three fail', () => heldOnThree().during('c1>redis-1', (talk) => talk.during('c1>redis-2', givenUp))],
+    [
+      'a server that had failed has confirmed a renewal since',
+      () => afterOutage().send('c1', 'renew', '1', RENEWED, { node: 'redis-2' }).during('c1>redis-1', givenUp),
+      'continuity:early-release',
+    ],
+    ['that server has confirmed nothing since', () => afterOutage().during('c1>redis-1', givenUp)],
     ['its second hold is not renewed', () => secondHold().wait(1_000).change(EXPIRED), 'continuity:stopped-renewing'],
     [
       'a fault met its second hold',
@@ -224,7 +305,8 @@ describe('let go', () => {
 describe('wake up', () => {
   const handedOver = () => new Talk().take('c2').ask('c1').give('c2').send('c1', 'SET', 'OK', CREATED).enter('c1').give('c1');
   const waiting = () => handedOver().take('c2').ask('c1').send('c1', 'SET', 'nil');
-  const failing = (error: string) => new Talk().ask('c1').send('c1', 'script', error).wait(7_000).send('c1', 'script', error);
+  const listedAgain = (entry: string) => leaveLine(inLine()).watch('off').wait(100).watch('on').change(place(entry));
+  const failing = (error: string, time = 5_000) => new Talk().ask('c1').send('c1', 'script', error).wait(time).send('c1', 'script', error);
   judge([
     [
       'a listener misses the release',
@@ -235,6 +317,8 @@ describe('wake up', () => {
     ['a waiter sleeps beyond any backoff', () => waiting().give('c2').wait(7_000), 'liveness:lost-wake-up'],
     ['a fair queue refuses it', () => waiting().give('c2').send('c1', 'SET', 'nil').wait(7_000)],
     ['the first in the queue sleeps', () => leaveLine(inLine()).wait(7_000), 'liveness:lost-wake-up'],
+    ['a new watch lists its place again', () => listedAgain('a').wait(7_000), 'liveness:lost-wake-up'],
+    ['a new watch lists a place of an unknown owner', () => listedAgain('z').wait(7_000)],
     [
       'it waits behind its own abandoned entry',
       () =>
@@ -253,6 +337,9 @@ describe('wake up', () => {
       () => waiting().disconnect('c1').give('c2').wait(7_000).send('c1', 'SET', 'OK', CREATED).enter('c1'),
     ],
     ['its script is gone for good', () => failing('NOSCRIPT'), 'liveness:never-granted'],
-    ['the server is not ready', () => failing('LOADING')],
+    ['it fails for a short time', () => failing('NOSCRIPT', 2_000)],
+    ['another error may need a backoff to pass', () => failing('READONLY')],
+    ['another error outlasts any backoff', () => failing('READONLY', 7_000), 'liveness:never-granted'],
+    ['the server is not ready', () => failing('LOADING', 7_000)],
   ]);
 });

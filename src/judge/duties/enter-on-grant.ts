@@ -2,9 +2,9 @@
 import { arrangementOf } from '../../history/quorum.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
-import { type Entry, STORE } from './entries.ts';
+import { type Change, type Entry, STORE } from './entries.ts';
 import { type Evidence, LAG, lastWrite, storesOf } from './evidence.ts';
-import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
+import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
 import { patienceOf } from './stalls.ts';
 import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
 
@@ -21,11 +21,20 @@ const predecessorOf = (entry: Entry, evidence: Evidence): Entry | undefined =>
     .filter((other) => entry.created.queued && other.created.queued && other.created.line < entry.created.line)
     .reduce<Entry | undefined>((last, other) => (!last || other.to > last.to ? other : last), undefined);
 
-const wasFirst = (entry: Entry, { entered }: HeldTurn, evidence: Evidence): boolean => {
+/** The entry was first for a while. But the servers answered no request of the waiter in that time, only when the entry was gone. */
+const missedItsTurn = (entry: Entry, freed: Change, { process, from, entered }: HeldTurn, evidence: Evidence): boolean => {
+  const looks = evidence
+    .lockExchanges(process, from, entered.at)
+    .filter(({ reply }) => reply && !reply.error && reply.at >= evidence.earliest(freed) && reply.at <= entered.at);
+  return entry.ended !== undefined && looks.length > 0 && looks.every((look) => evidence.earliestArrival(look) > entry.to);
+};
+
+const wasFirst = (entry: Entry, turn: HeldTurn, evidence: Evidence): boolean => {
   const ahead = predecessorOf(entry, evidence);
   if (!ahead) return true;
   if (!ahead.ended) return ahead.to < evidence.end;
-  return ahead.ended.line < (entry.ended?.line ?? NEVER) && evidence.earliest(ahead.ended) <= entered.at;
+  const wasInTime = ahead.ended.line < (entry.ended?.line ?? NEVER) && evidence.earliest(ahead.ended) <= turn.entered.at;
+  return wasInTime && !missedItsTurn(entry, ahead.ended, turn, evidence);
 };
 
 const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
@@ -76,7 +85,10 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
     ...accused,
     name: 'grant:no-grant',
     text: `${asker} entered, and no server had granted it the lock${holder ? `: the key was ${holder.owner}'s` : ''}.`,
-    advice: 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
+    advice:
+      holder && evidence.sharesSession(process, holder, entered.at)
+        ? OWN_IDENTITY
+        : 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
     proof: [...lines, ...(holder ? [changeLine(holder.created, `the key is ${holder.owner}'s`)] : [])],
   };
 };
@@ -105,21 +117,33 @@ const onSiblingsGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undef
   };
 };
 
-const WAIT = /^WAIT [1-9]/i;
+const WAIT = /^WAIT ([1-9]\d*)/i;
 
+/** A lock may ask for all replicas and be content with some. That is a breach only where it has cost the lock. */
 const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
-  const { asker, process, key, from, entered } = turn;
+  const { asker, process, key, from, entered, exited } = turn;
   const wait = evidence.lockExchanges(process, from, entered.at).findLast(({ text }) => WAIT.test(text));
   const grant = evidence.ownEntries(turn, from, entered.at).at(-1)?.created;
-  if (wait?.reply?.text !== '0' || wait.reply.at > entered.at || grant?.exchange?.connection !== wait.connection) return undefined;
-  if (grant.exchange.at > wait.at) return undefined;
+  if (!wait?.reply || wait.reply.at > entered.at || grant?.exchange?.connection !== wait.connection) return undefined;
+  const [wanted, confirmed] = [Number(WAIT.exec(wait.text)?.[1]), Number(wait.reply.text)];
+  if (grant.exchange.at > wait.at || !(confirmed < wanted)) return undefined;
+  const rival = evidence
+    .entriesOfKey(key, entered.at, exited?.at ?? evidence.end)
+    .find(({ node, owner, from: since }) => node !== grant.node && owner !== undefined && owner !== process && since > entered.at);
+  if (confirmed > 0 && !(rival && evidence.isMutex)) return undefined;
+  const replicas = confirmed === 0 ? 'no replica' : `only ${confirmed} of ${wanted} replicas`;
   return {
     name: 'grant:ignored-wait',
     contenders: [asker],
     key,
-    text: `${asker} entered although WAIT answered that no replica had its key.`,
+    text: `${asker} entered although WAIT answered that ${replicas} had its key.`,
     advice: 'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
-    proof: [changeLine(grant), exchangeLine(wait, 'no replica has the key'), ...enterLine(turn)],
+    proof: [
+      changeLine(grant),
+      exchangeLine(wait, `so ${replicas} had the key`),
+      ...enterLine(turn),
+      ...(rival ? [changeLine(rival.created, 'on the new primary')] : []),
+    ],
   };
 };
 

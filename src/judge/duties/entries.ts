@@ -1,7 +1,7 @@
 /** Follows the requests of contenders, and the entries that they make on the servers: each key, field or place in a queue, from creation to removal. */
 import type { TimeSpan } from '../../history/time-span.ts';
 import type { EventOf } from '../../model/event.ts';
-import type { Nanos } from '../../model/time.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
 import { NEVER } from './turns.ts';
 
@@ -47,6 +47,17 @@ const ADDING = /^(H?INCR|DECR|ZINCR|APPEND|SETRANGE|SETBIT|[LR]P(USH|OP)|LREM)/i
 const changesOwner = ({ what, by, command, exchange }: Change, { owner }: Entry): boolean =>
   what === 'overwritten' && by !== owner && !ADDING.test(command ?? exchange?.text ?? '');
 
+/** Two lines of the tap agree on an expiry to this much. */
+const SAME_EXPIRY: Nanos = nanos(50);
+
+/** A new watch lists the entries without their owners. A place in a queue has a name of its own, and another entry has its value and expiry. */
+const isListedAgain = (listed: Change, { created, updates }: Entry): boolean => {
+  const { at, ttl, value } = updates.at(-1) ?? created;
+  if (listed.queued) return true;
+  if (ttl === undefined || listed.ttl === undefined || listed.value !== value) return false;
+  return Math.abs(listed.at + nanos(listed.ttl) - at - nanos(ttl)) < SAME_EXPIRY;
+};
+
 export class Entries {
   all: Entry[] = [];
   readonly exchanges = new Map<number, Exchange>();
@@ -54,6 +65,8 @@ export class Entries {
   readonly watches = new Map<string, { readonly from: Nanos; to: Nanos }[]>();
   connections: EventOf<'connection'>[] = [];
   readonly #open = new Map<string, Entry>();
+  /** The entries that were open when their watch ended. */
+  readonly #unwatched = new Map<string, Entry>();
 
   readonly on: Handlers = {
     connection: (event) => void this.connections.push(event),
@@ -89,6 +102,7 @@ export class Entries {
       if (entry.node !== node) continue;
       entry.to = at;
       this.#open.delete(id);
+      this.#unwatched.set(id, entry);
     }
   }
 
@@ -106,7 +120,10 @@ export class Entries {
       this.#open.delete(id);
     }
     if (what !== 'created' && what !== 'overwritten') return;
-    const created: Entry = { node, key, owner: by, created: change, updates: [], from: at, to: NEVER };
+    const before = this.#unwatched.get(id);
+    this.#unwatched.delete(id);
+    const owner = by ?? (before && isListedAgain(change, before) ? before.owner : undefined);
+    const created: Entry = { node, key, owner, created: change, updates: [], from: at, to: NEVER };
     this.all.push(created);
     this.#open.set(id, created);
   }

@@ -1,5 +1,5 @@
 /** Answers the questions of the duties about a whole run: who had which entry when, what each contender sent, and what was in its way. */
-import { type FaultSpan, sourceOf } from '../../history/fault-spans.ts';
+import { type FaultSpan, linksOf, sourceOf } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { TAP } from '../../model/conversation.ts';
@@ -9,7 +9,7 @@ import { isContenderName } from '../../model/scenario.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import { type Change, type Entries, type Entry, type Exchange, STORE } from './entries.ts';
 import { SpanIndex } from './span-index.ts';
-import { type HeldTurn, type Turn, wasHeld } from './turns.ts';
+import { type HeldTurn, NEVER, type Turn, wasHeld } from './turns.ts';
 
 /** A server's watch, or the line of a self-driven program, may be this late. */
 export const LAG: Nanos = nanos(250);
@@ -77,8 +77,20 @@ export class Evidence {
     return this.exchanges(process, from, to).filter(({ topic }) => topic === 'lock');
   }
 
+  /** A place in a queue is named after its owner's session. This process has asked for a place of the same name. */
+  sharesSession(process: string, { created: { queued, entry = '', exchange } }: Entry, before: Nanos): boolean {
+    const isNamed = queued === true && exchange?.text.endsWith(entry) === true;
+    return isNamed && this.lockExchanges(process, 0, before).some(({ text }) => text === exchange?.text);
+  }
+
   isWatched(store: string, from: Nanos, to: Nanos): boolean {
     return this.#record.watches.get(store)?.some((watch) => watch.from <= from && watch.to >= Math.min(to, this.end)) ?? false;
+  }
+
+  /** Since when all stores have been watched at this time; `NEVER` if one is not. */
+  watchedSince(at: Nanos): Nanos {
+    const watchOf = (store: string) => this.#record.watches.get(store)?.find(({ from, to }) => from <= at && to >= Math.min(at, this.end));
+    return Math.max(...this.stores.map((store) => watchOf(store)?.from ?? NEVER));
   }
 
   /** When a connection of the process last ended in this time. */
@@ -93,6 +105,17 @@ export class Evidence {
   /** The earliest time at which a change can have happened. Its line has the latest. */
   earliest({ exchange, at }: Change): Nanos {
     return exchange?.at ?? at - LAG - this.run.pauses.longest(TAP, at - 2 * LAG, at);
+  }
+
+  /** The earliest time at which a request can have reached its server. */
+  earliestArrival({ by, node, at, reply }: Exchange): Nanos {
+    const links = linksOf(by, [node]);
+    // Before its proof a cut may not act yet. But if it lets replies pass, a reply that comes after the healing shows that it did.
+    const hasHeld = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean =>
+      ((direction === 'upstream' || direction === 'both') && provedAt <= at) ||
+      (direction === 'upstream' && injectAt <= at && provedAt + LAG < healAt && (reply?.at ?? NEVER) > healAt);
+    const cuts = this.run.faults.all.filter((fault) => hasHeld(fault) && fault.targets.some((link) => links.includes(link)));
+    return Math.max(at, ...cuts.map(({ healAt }) => healAt));
   }
 
   /** The faults that may have acted on the process, its links or the servers. */

@@ -2,10 +2,11 @@
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import type { Exchange } from './entries.ts';
+import type { Change, Entry, Exchange } from './entries.ts';
 import { type Evidence, renewalsOf, storesOf } from './evidence.ts';
 import type { Loss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
+import type { Turn } from './turns.ts';
 
 /** The time that a lock gets to tell its holder. */
 export const REACTION: Nanos = nanos(400);
@@ -17,13 +18,21 @@ const TELL = 'Stop renewing, and tell the holder: a program prints `lost KEY`.';
 const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | undefined => {
   const { asker, key, exited } = turn;
   const own = evidence.ownEntries(turn, change.at, exited?.at ?? evidence.end);
+  const wasUsed = (entry: Entry, before: Nanos): boolean =>
+    entry.owner !== turn.process &&
+    evidence.turnsAt(entry, change.at, before).some(({ entered }) => entered && entered.at > change.at && entered.at < before);
   const retaken = own.find(({ created, from }) => {
     const isLater = created.line > change.line && (created.exchange?.at ?? 0) > turn.entered.at;
     const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND && other.to > from)).size >= evidence.quorum;
-    return isLater && hasQuorum && evidence.workedOnAfter(turn, created.exchange?.reply?.at ?? evidence.end) > REACTION;
+    // After a rival's hold, no later signal could undo the harm.
+    const followsRival =
+      turn.asked && exited?.how === 'done' && evidence.entriesOfKey(key, change.at, from).some((other) => wasUsed(other, from));
+    const reaction = followsRival ? 0 : REACTION;
+    return isLater && hasQuorum && evidence.workedOnAfter(turn, created.exchange?.reply?.at ?? evidence.end) > reaction;
   });
   // Another asker of the process may have taken the free lock.
-  if (!retaken || evidence.turnsAt(retaken, retaken.from - ROUND, retaken.from + REACTION).length > 1) return undefined;
+  const mayHaveAsked = (other: Turn): boolean => other !== turn && (other.asker !== asker || !other.asked);
+  if (!retaken || evidence.turnsAt(retaken, retaken.from - ROUND, retaken.from + REACTION).some(mayHaveAsked)) return undefined;
   return {
     name: 'continuity:silent-retake',
     contenders: [asker],
@@ -41,7 +50,20 @@ const twoRounds = (exchanges: readonly Exchange[], { turn }: Loss, evidence: Evi
   return first && second?.reply && evidence.workedOnAfter(turn, second.reply.at) > REACTION ? [first, second] : undefined;
 };
 
-const ignoredRefusal = (loss: Loss, renewalShapes: ReadonlySet<string>, evidence: Evidence): Accusation | undefined => {
+type IsRenewal = (exchange: Exchange) => boolean;
+
+const MAY_RENEW = /^(script|P?EXPIRE)/i;
+
+/** A renewal is known by its effect. If none has succeeded in the run, it is the script or EXPIRE that neither acquires nor releases. */
+const renewalTest = ({ entries }: Evidence): IsRenewal => {
+  const shapesOf = (changes: readonly (Change | undefined)[]) => new Set(changes.flatMap((change) => change?.exchange?.shape ?? []));
+  const renewals = shapesOf(entries.flatMap(renewalsOf));
+  if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
+  const others = shapesOf(entries.flatMap(({ created, ended }) => [created, ended]));
+  return ({ shape, reply }) => MAY_RENEW.test(shape) && !others.has(shape) && (reply?.text === '0' || reply?.text === 'nil');
+};
+
+const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): Accusation | undefined => {
   const { turn, change } = loss;
   const { asker, process, key, exited } = turn;
   const { stores, quorum } = evidence;
@@ -52,7 +74,7 @@ const ignoredRefusal = (loss: Loss, renewalShapes: ReadonlySet<string>, evidence
   if (storesOf(own.filter(({ to }) => to > change.at + ROUND)).size >= quorum) return undefined;
   const answered = evidence
     .lockExchanges(process, change.at, end)
-    .filter(({ shape, reply }) => reply && !reply.error && renewalShapes.has(shape));
+    .filter((exchange) => exchange.reply && !exchange.reply.error && isRenewal(exchange));
   const roundsOf = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
       .flatMap((ofNode) => [twoRounds(ofNode, loss, evidence) ?? []])
@@ -82,9 +104,9 @@ const ignoredRefusal = (loss: Loss, renewalShapes: ReadonlySet<string>, evidence
 };
 
 export function* heedRefusal(evidence: Evidence, losses: readonly Loss[]): Generator<Accusation | undefined> {
-  const renewalShapes = new Set(evidence.entries.flatMap(renewalsOf).flatMap(({ exchange }) => exchange?.shape ?? []));
+  const isRenewal = renewalTest(evidence);
   for (const loss of losses) {
     if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
-    yield silentRetake(loss, evidence) ?? ignoredRefusal(loss, renewalShapes, evidence);
+    yield silentRetake(loss, evidence) ?? ignoredRefusal(loss, isRenewal, evidence);
   }
 }

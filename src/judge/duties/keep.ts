@@ -1,4 +1,5 @@
 /** Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an earlier one. */
+import type { FaultSpan } from '../../history/fault-spans.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
@@ -10,10 +11,13 @@ import type { Loss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 import type { HeldTurn } from './turns.ts';
 
-/** Whether faults hit some servers during the hold, and spared a quorum and the holder. */
+/** Whether faults hit some servers during the hold, and spared the holder and a quorum. A server that confirmed a renewal after its fault is spared. */
 const metMinorityFault = ({ turn, entry, change }: Loss, evidence: Evidence): boolean => {
   const faults = evidence.faultsOn(turn.process, turn.from, change.at);
-  const hit = new Set(faults.flatMap((fault) => evidence.run.servers.hitBy(fault)));
+  const renewals = evidence.ownEntries(turn, turn.from, change.at).flatMap(renewalsOf);
+  const hasRecovered = (server: string, { healedAt }: FaultSpan): boolean =>
+    renewals.some(({ node, exchange }) => node === server && exchange?.reply && exchange.at > healedAt && exchange.reply.at < change.at);
+  const hit = new Set(faults.flatMap((fault) => evidence.run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault))));
   // Any pause can make the last renewal time out. An earlier one matters only if it took much of the lease.
   const lastRenewedAt = Math.max(turn.from, evidence.earliest(lastWrite(entry, change.at)) - LAG);
   const wasHeldUp =

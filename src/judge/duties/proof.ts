@@ -58,6 +58,9 @@ export const endLine = ({ asker, exited, died }: Turn, before: Nanos = Number.PO
   return died && died.at <= before ? [{ ...died, actor: asker, text: EXITS.died }] : [];
 };
 
+export const OWN_IDENTITY =
+  'Give each holder its own identity on the server: a unique token, or a session or connection that no other holder uses.';
+
 export interface Accusation {
   readonly name: BreachName;
   /** The contender at fault, followed by its victims. */

@@ -47,6 +47,11 @@ export class Talk extends HistoryBuilder {
     return this;
   }
 
+  /** A late reply to the last request. */
+  answer(by: string, text: string): this {
+    return this.line(TAP, { type: 'reply', by, node: 'redis-1', connection: 1, request: this.#requests, text });
+  }
+
   change(change: Change, node = this.#node): this {
     return this.line(TAP, { type: 'change', key: KEY, ...(node && { node }), ...change });
   }

@@ -5,7 +5,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { Change, Entry } from './entries.ts';
 import { type Evidence, LAG, lastWrite } from './evidence.ts';
-import { type Accusation, changeLine, enterLine, exchangeLine } from './proof.ts';
+import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
 import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
 
 /** Two servers' clocks, and two lines of the tap, agree on an expiry to this much. */
@@ -72,7 +72,9 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
     contenders: [culprit, victim.asker],
     key: victim.key,
     text: `${culprit} ${verb} ${entry.key}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
-    advice: isAcquire ? `Check and take the lock in one request: ${means}.` : `Compare the token and ${action} in one request: ${means}.`,
+    advice: evidence.sharesSession(culprit, entry, change.at)
+      ? OWN_IDENTITY
+      : `${isAcquire ? 'Check and take the lock' : `Compare the token and ${action}`} in one request: ${means}.`,
     proof: [
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),

@@ -16,6 +16,9 @@ const BACKOFF: Nanos = nanos(5_000);
 /** or for so many times its slowest handover without a fault. */
 const SLOWDOWN = 3;
 
+/** A client has loaded a forgotten script again within this time. */
+const RELOAD: Nanos = nanos(3_000);
+
 /** Errors of a server that cannot grant a lock to anybody. */
 const UNREADY = /^(LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|TRYAGAIN|OOM|MISCONF|BUSY)/;
 
@@ -28,8 +31,9 @@ interface Opening {
   readonly place: Entry | undefined;
 }
 
-const openingOf = ({ from, to, turns: [{ key, process }] }: Stall, evidence: Evidence): Opening | undefined => {
-  if (!evidence.stores.every((store) => evidence.isWatched(store, from, to))) return undefined;
+const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, evidence: Evidence): Opening | undefined => {
+  const from = Math.max(stalledAt, evidence.watchedSince(to));
+  if (from >= to) return undefined;
   // The grant that ends the stall is in nobody's way.
   const entries = evidence.entriesOfKey(key, from - LAG, to - LAG);
   const [first] = entries.filter((entry) => entry.to >= to - LAG);
@@ -64,12 +68,14 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
   return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? PROMPT : patienceOf(evidence) + BACKOFF);
 };
 
-const neverGranted = ({ to, turns }: Stall, { from }: Opening, sent: readonly Exchange[]): Accusation | undefined => {
-  const [{ asker, key }] = turns;
-  const errors = sent.filter(({ reply }) => reply?.error && !UNREADY.test(reply.text));
+/** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can mend NOSCRIPT. */
+const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
+  const [{ asker, process, key }] = turns;
+  const errors = evidence.lockExchanges(process, from, to).filter(({ reply }) => reply?.error && !UNREADY.test(reply.text));
   const [first, last] = [errors[0], errors.at(-1)];
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = last.reply?.text.split(' ')[0];
+  if (to - from < (error === 'NOSCRIPT' ? RELOAD + evidence.paused(process, from, to) : bound)) return undefined;
   return {
     name: 'liveness:never-granted',
     contenders: [asker],
@@ -130,12 +136,14 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
   if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, evidence)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, evidence);
   const before = evidence.lockExchanges(process, turn.from, to - LAG).slice(-2);
+  // The lock may have become free while a fault was still on.
+  const freed = (last ?? evidence.entriesOfKey(key, turn.from, from).findLast(({ owner }) => owner !== process))?.ended;
   const undoing = before.find(({ changes }) => !place && changes.some(({ what }) => what === 'deleted'));
   return {
     name: 'liveness:lost-wake-up',
     contenders: [asker],
     key,
-    text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${asker} did not take the lock.`,
+    text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${place ? '' : `${asker} `}did not take the lock.`,
     advice: adviceOnSleep({
       isSilentSinceCut: cutOffAt !== undefined && evidence.lockExchanges(process, cutOffAt, to - LAG).length === 0,
       hasUndone: undoing !== undefined,
@@ -144,7 +152,7 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
     proof: [
       ...askLine(turn),
       ...before.map((exchange) => exchangeLine(exchange, exchange === undoing ? 'and its own key is gone' : undefined)),
-      ...(last?.ended ? [changeLine(last.ended, 'the lock is free')] : []),
+      ...(freed ? [changeLine(freed, 'the lock is free')] : []),
       ...enterLine(turn),
     ],
   };
@@ -158,8 +166,6 @@ export function* wakeUp(evidence: Evidence, stalls: readonly Stall[]): Generator
     if (!opening) continue;
     const [{ process }] = stall.turns;
     const bound = boundOf(stall, opening, handovers, evidence) + evidence.paused(process, opening.from, stall.to);
-    if (stall.to - opening.from < bound) continue;
-    const sent = evidence.lockExchanges(process, opening.from, stall.to);
-    yield neverGranted(stall, opening, sent) ?? lostWakeUp(stall, opening, bound, evidence);
+    yield neverGranted(stall, opening, bound, evidence) ?? lostWakeUp(stall, opening, bound, evidence);
   }
 }

@@ -5,6 +5,7 @@ import type { CheckResult, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { precautionBehind } from '../cause/precaution.ts';
+import { OWN_IDENTITY } from '../duties/proof.ts';
 import { leadingMistake } from '../verdict/leading-mistake.ts';
 
 export type Remedy = Pick<RunResult, 'precaution' | 'advice'>;
@@ -30,7 +31,7 @@ const NO_RECONNECTION = 'The lock ends with its connection. Stop the work when t
 const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
   'early-release': 'Release the lock only after the work has ended.',
   'error-as-grant': 'Treat an error or a timeout as a refusal, and enter only on a reply that grants the lock.',
-  'same-token': 'Give each holder its own identity on the server: a unique token, or a session or connection that no other holder uses.',
+  'same-token': OWN_IDENTITY,
   'stolen-key': ONLY_ITS_OWN,
   minority: 'Enter only after a majority of the servers has granted the lock.',
 };

@@ -12,8 +12,9 @@ export const cut = defineFault({
   sentence: "Black-hole contenders' links to nodes: upstream the command never arrives, downstream it is applied and the answer lost.",
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: spec.direction === 'both' ? [] : ['protocol'] }),
-  aim: (spec, context) =>
-    aimAtLinks(context, spec, `cut (${spec.direction})`, async (probed) => {
+  aim: async (spec, context) => ({
+    direction: spec.direction,
+    ...(await aimAtLinks(context, spec, `cut (${spec.direction})`, async (probed) => {
       const seeArrival = await prepareArrival(probed);
       /** A command over a connection from before the fault must stay unanswered, and must arrive only if the upstream direction is open. */
       const prove = async (): Promise<Proof> => {
@@ -24,5 +25,6 @@ export const cut = defineFault({
         };
       };
       return blackHole([probed.link], 'cut', spec.direction, prove);
-    }),
+    })),
+  }),
 });

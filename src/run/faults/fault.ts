@@ -4,7 +4,7 @@
  */
 import type { z } from 'zod';
 import { UsageError } from '../../model/errors.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { FaultLine, HistoryEvent } from '../../model/event.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
@@ -62,6 +62,7 @@ export interface AimedFault extends FaultActions {
   readonly nodes: readonly string[];
   /** The fault in words: `kill redis-6`. */
   readonly words: string;
+  readonly direction?: FaultLine['direction'];
 }
 
 /** What a fault requires of the servers and contenders, known before they start. */

@@ -39,7 +39,12 @@ export class NemesisLog {
 
   /** To be written before the fault acts. `meantFor`: how long it is to last, if the story says so. */
   injection(named: InjectedFault, meantFor: Millis | undefined): void {
-    this.#write({ ...faultLine(named, 'inject'), ...(meantFor !== undefined && { meantFor }) });
+    const { direction } = named.fault;
+    this.#write({
+      ...faultLine(named, 'inject'),
+      ...(meantFor !== undefined && { meantFor }),
+      ...(direction && { direction }),
+    });
   }
 
   proof(named: InjectedFault, proof: Proof): void {
