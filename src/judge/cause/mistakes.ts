@@ -14,6 +14,9 @@ const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
   run.lock.timeout !== undefined &&
   cause.kill.healAt < cause.later.grant.okAt;
 
+/** Its servers froze, and the holder itself ran. Its own clock would have told it to stop. */
+const couldHaveLeft = (cause: Cause): boolean => cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
+
 const hasExpiredVotes = ({ class: name, cause }: DiagnosedOverlap): boolean =>
   name === 'split-brain' && hasHolders(cause) && [cause.earlier, cause.later].some(({ votes }) => votes === 'expired');
 
@@ -25,7 +28,7 @@ export const mistakesBehind = (
   facts: Facts,
 ): readonly string[] => {
   if (findings.some(({ breach }) => breach)) return mistakes;
-  if (reconnectionIn(overlap.cause)) return [...new Set([violationInWords(overlap), ...mistakes])];
+  if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) return [...new Set([violationInWords(overlap), ...mistakes])];
   if (mistakes.length === 0) return mistakes;
   if (hasExpiredVotes(overlap)) return [...new Set(['grant', ...mistakes])];
   const splitBrains = findings.filter(isDiagnosed).filter((finding) => finding.class === 'split-brain');

@@ -20,7 +20,7 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
   // Most of the lease had gone before the work began, and a whole lease would have been enough.
   const isLate = grant.firstLeaseEnd - hold.enterAt < lease / 2 && hold.certainAt - hold.enterAt < lease;
   if (hold.enterAt >= cause.lostAt || (isLate && !facts.renews)) return 'no-validity-check';
-  return afterLapse(finding, cause.lostAt, facts);
+  return cause.serverFreeze ? 'no-lost-signal' : afterLapse(finding, cause.lostAt, facts);
 };
 
 /** The holder entered in time, and its lock ended at `lostAt`. */

@@ -23,8 +23,10 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   if (grants === 0)
     return [`${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other contenders.`];
   if (facts.run.begin.witness) return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
-  if (facts.run.lock.evidence === 'self-driven')
-    return [`${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another copy was at work meanwhile.`];
+  if (facts.run.lock.evidence === 'self-driven') {
+    const rival = facts.run.begin.lockPer === 'key' ? 'was waiting for the key' : 'was at work meanwhile';
+    return [`${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another copy ${rival}.`];
+  }
   if (facts.run.begin.stores === 'compare')
     return [
       `${plural(grants, 'change')} stored, and none lost. ${plural(contended, 'time')} two had read the same, and the later one was refused.`,

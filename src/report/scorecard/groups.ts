@@ -123,7 +123,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'beyond this kind of lock',
     colour: 'yellow',
     needsAction: false,
-    meaning: `${LIMIT_IN_WORDS} A scenario may move to this group once its bug is fixed.`,
+    meaning: LIMIT_IN_WORDS,
     advice: fencingAdvice,
     fits: hasFailed,
   },

@@ -58,7 +58,6 @@ it('begins with what is wrong with this lock, and what to change', () => {
 
      Limits of every lock on Sentinel: crash-restart
        This is no sign of a bug in your code: even a correct lock of this kind can fail here.
-       A scenario may move to this group once its bug is fixed.
      Safe: baseline
      Skipped: even-quorum
      --verbose explains these too.

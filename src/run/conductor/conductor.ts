@@ -7,6 +7,7 @@ import { isSelfDriven } from '../../model/custom-lock.ts';
 import { BypassError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { patternOf } from '../../model/job-lock.ts';
+import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
@@ -172,7 +173,7 @@ export class Conductor implements Disposable {
     await checkPatiently((limit) => cluster.checkServers(limit), ANSWER_LIMIT, runtime, serversOf(this.#servers));
     this.#history.end(contenders.counts, tapLines);
     const failed = contenders.failures[0];
-    const summary = `${names.length} contenders, ${tally.grants} grants, ttl ${story.workload.ttl / 1_000} s`;
+    const summary = `${names.length} contenders, ${plural(tally.grants, 'grant')}, ttl ${story.workload.ttl / 1_000} s`;
     this.#phase('workload', failed === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
     if (failed !== undefined) throw new InfrastructureError(`contender ${failed}`);

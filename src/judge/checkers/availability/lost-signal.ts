@@ -105,8 +105,8 @@ export class LostSignal implements Checker {
 
   #signalsInWords(): string {
     const notifiedWithin = this.#longest === undefined ? [] : [`told within ${duration(this.#longest)}`];
-    if (this.#never === 1 && this.#told === 0 && this.#early === 0) return 'its library never said so';
-    const never = this.#never === 0 ? [] : [`${this.#never} ${this.#never === 1 ? 'was' : 'were'} never told`];
+    if (this.#never === 1 && this.#told === 0 && this.#early === 0) return 'it was not told before it left';
+    const never = this.#never === 0 ? [] : [`${this.#never} ${this.#never === 1 ? 'was' : 'were'} not told`];
     const early = this.#early === 0 ? [] : [`${this.#early} told so too early`];
     return [...never, ...notifiedWithin, ...early].join(', ') || 'nothing to tell';
   }
