@@ -30,12 +30,16 @@ const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined 
   const turn = renewal && lastTurn(entry, renewal.at, evidence);
   // A self-driven program does not report an attempt, so it may still be about to enter.
   if (!renewal || !turn || renewal.at + LAG > evidence.end) return undefined;
+  const [maker] = evidence.turnsAt(entry, evidence.earliest(entry.created));
+  const wasReentered = maker !== undefined && !maker.entered && maker.asker === turn.asker && turn.entered !== undefined;
   return {
     name: 'residue:still-renewed',
     contenders: [turn.asker],
     key: turn.key,
     text: `${turn.asker} still renewed its key ${span(turn.to, renewal.at)} after its ${turn.entered ? 'release' : 'attempt'} had ended.`,
-    advice: `Stop the renewal whenever ${turn.entered ? 'a release' : 'an attempt'} ends, also with an error. The key then expires.`,
+    advice: wasReentered
+      ? 'Undo an attempt that fails or is cancelled: it may have been granted. The next hold re-entered that grant, and released only its own.'
+      : `Stop the renewal whenever ${turn.entered ? 'a release' : 'an attempt'} ends, also with an error. The key then expires.`,
     proof: [changeLine(entry.created), ...endOf(turn, renewal.at, evidence), changeLine(renewal, 'and nobody holds the lock')],
   };
 };
