@@ -151,7 +151,15 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   clock: fields({ by: number }),
   connection: fields({ ...onConnection, state: oneOf('open', 'closed') }),
-  request: fields({ ...onConnection, id: count, topic: oneOf(...TOPICS), text, shape: text, listens: optional(isTrue) }),
+  request: fields({
+    ...onConnection,
+    id: count,
+    topic: oneOf(...TOPICS),
+    text,
+    shape: text,
+    listens: optional(isTrue),
+    setsExpiry: optional(isTrue),
+  }),
   reply: fields({ ...onConnection, request: optional(count), text, error: optional(isTrue), injected: optional(isTrue) }),
   change: fields({
     node: optional(text),

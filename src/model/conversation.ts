@@ -39,6 +39,8 @@ export interface RequestLine extends OnConnection {
   readonly shape: string;
   /** It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client tracking. */
   readonly listens?: true;
+  /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
+  readonly setsExpiry?: true;
 }
 
 /** Written when the tap passes a reply on to the contender, and before it does. */

@@ -92,6 +92,15 @@ describe('enter only on a grant', () => {
     ['a replica has confirmed', () => waited('1')],
     ['one of two replicas has confirmed', () => waited('1', 2)],
     ['the replica that had not confirmed takes over', () => failedOver(waited('1', 2)), 'grant:ignored-wait'],
+    [
+      'the replica that had confirmed takes over',
+      () =>
+        failedOver(
+          waited('1', 2)
+            .change({ ...CREATED, replicated: true }, 'redis-2')
+            .change(EXPIRED, 'redis-2'),
+        ),
+    ],
     ['it had asked for no more than it got', () => failedOver(waited('1'))],
     [
       'it reads the queue when its place has expired',
@@ -115,6 +124,14 @@ describe('advice', () => {
   ])('on an entry without a grant fits the request "%s"', (request, advice) => {
     const talk = queue().ask('c2').send('c2', 'put a', 'ok', place('a')).enter('c2').ask('c1').send('c1', request, 'failed').enter('c1');
     expect(adviceOn(talk)).toEqual([expect.stringMatching(advice)]);
+  });
+
+  it.each([
+    ['a failed release', (talk: Talk) => talk.enter('c1'), /Stop the renewal/],
+    ['a hold on the grant of a failed attempt', (talk: Talk) => talk.refused('c1').ask('c1').enter('c1'), /Undo an attempt/],
+  ])('on a key that is still renewed after %s', (_, hold, advice) => {
+    const left = hold(new Talk().ask('c1').send('c1', 'SET', 'OK', CREATED)).give('c1', () => {});
+    expect(adviceOn(left.wait(1_100).send('c1', 'renew', '1', RENEWED))).toEqual([expect.stringMatching(advice)]);
   });
 
   it.each([
@@ -158,8 +175,11 @@ describe('heed a refusal', () => {
       .send('c1', 'renew', '1', RENEWED)
       .during('c1>redis-1', (talk) => talk.wait(1_000).change(EXPIRED));
   const refusedTwice = () => lost().send('c1', 'renew', '0').wait(300).send('c1', 'renew', '0');
-  const neverRenewed = (request: string, reply: string) =>
-    new Talk().take('c1').wait(1_000).change(EXPIRED).send('c1', request, reply).wait(300).send('c1', request, reply).wait(600);
+  const retakenAfterRival = () => lost().take('c2').give('c2').send('c1', 'renew', '1', CREATED).wait(20);
+  const neverRenewed = (more: { setsExpiry?: true }) => {
+    const refused = (talk: Talk) => talk.wait(300).send('c1', 'script', '0', undefined, more);
+    return refused(refused(new Talk().take('c1').wait(1_000).change(EXPIRED))).wait(600);
+  };
   const onMinority = () => {
     const talk = heldOnThree().send('c1', 'renew', '1', RENEWED);
     return talk.during('c1>redis-2', () => talk.wait(1_000).change(EXPIRED, 'redis-2').change(EXPIRED, 'redis-3'));
@@ -169,12 +189,12 @@ describe('heed a refusal', () => {
     ['it then reports the loss', () => lost().send('c1', 'renew', '1', CREATED).wait(100).lose('c1')],
     [
       'it sets the key again after a rival has held it, and leaves at once',
-      () => lost().take('c2').give('c2').send('c1', 'renew', '1', CREATED).wait(20).give('c1').take('c1'),
+      () => retakenAfterRival().line('c1', { type: 'ok', op: 0, f: 'extend', key: KEY }).give('c1').take('c1'),
       'continuity:silent-retake',
     ],
-    ['no rival has held it, and it leaves at once', () => lost().send('c1', 'renew', '1', CREATED).wait(20).give('c1')],
-    ['its first renewals are refused', () => neverRenewed('script d75bb8', '0'), 'continuity:ignored-refusal'],
-    ['it only reads its key', () => neverRenewed('GET', 'nil')],
+    ['it leaves before it can report that', () => retakenAfterRival().give('c1')],
+    ['its first renewals are refused', () => neverRenewed({ setsExpiry: true }), 'continuity:ignored-refusal'],
+    ['its script only reads', () => neverRenewed({})],
     ['it goes on after two refusals', () => refusedTwice().wait(600), 'continuity:ignored-refusal'],
     ['it reports the second refusal', () => refusedTwice().wait(100).lose('c1')],
     ['it stops renewing after one refusal', () => lost().send('c1', 'renew', '0').wait(2_000)],
@@ -337,6 +357,10 @@ describe('wake up', () => {
       () => waiting().disconnect('c1').give('c2').wait(7_000).send('c1', 'SET', 'OK', CREATED).enter('c1'),
     ],
     ['its script is gone for good', () => failing('NOSCRIPT'), 'liveness:never-granted'],
+    [
+      'it loads each of two scripts at once',
+      () => new Talk().ask('c1').send('c1', 'a', 'NOSCRIPT').send('c1', 'a', '0').wait(5_000).send('c1', 'b', 'NOSCRIPT'),
+    ],
     ['it fails for a short time', () => failing('NOSCRIPT', 2_000)],
     ['another error may need a backoff to pass', () => failing('READONLY')],
     ['another error outlasts any backoff', () => failing('READONLY', 7_000), 'liveness:never-granted'],

@@ -48,7 +48,7 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
   const hasAnswered = (store: string): boolean => store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
   const unwatched = stores.filter((store) => !evidence.isWatched(store, from, entered.at + LAG));
   const mayHaveGranted = unwatched.filter((store) => !granting.has(store) && hasAnswered(store));
-  if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || entered.at + LAG > evidence.end)
+  if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || !evidence.isRecordedUntil(entered.at))
     return undefined;
 
   const lastAnswer = exchanges.findLast(({ reply }) => reply) ?? exchanges.at(-1);
@@ -130,7 +130,8 @@ const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined
   const rival = evidence
     .entriesOfKey(key, entered.at, exited?.at ?? evidence.end)
     .find(({ node, owner, from: since }) => node !== grant.node && owner !== undefined && owner !== process && since > entered.at);
-  if (confirmed > 0 && !(rival && evidence.isMutex)) return undefined;
+  const wasLost = rival && evidence.isMutex && !evidence.hasReceived(rival.node, key, grant.exchange.at, rival.from);
+  if (confirmed > 0 && !wasLost) return undefined;
   const replicas = confirmed === 0 ? 'no replica' : `only ${confirmed} of ${wanted} replicas`;
   return {
     name: 'grant:ignored-wait',
@@ -142,7 +143,7 @@ const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined
       changeLine(grant),
       exchangeLine(wait, `so ${replicas} had the key`),
       ...enterLine(turn),
-      ...(rival ? [changeLine(rival.created, 'on the new primary')] : []),
+      ...(wasLost ? [changeLine(rival.created, 'on the new primary')] : []),
     ],
   };
 };

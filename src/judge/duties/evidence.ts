@@ -87,6 +87,19 @@ export class Evidence {
     return this.#record.watches.get(store)?.some((watch) => watch.from <= from && watch.to >= Math.min(to, this.end)) ?? false;
   }
 
+  /** Whether every change before this time is recorded: the record goes on for long enough, or each store has shown the effect of a later request. */
+  isRecordedUntil(at: Nanos): boolean {
+    if (at + LAG <= this.end) return true;
+    const isLater = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
+    return storesOf(this.entries.filter(({ created, ended }) => isLater(created) || isLater(ended))).size >= this.stores.length;
+  }
+
+  /** Whether the node got an entry of this key from another node in this time. A new watch may show that only later. */
+  hasReceived(node: string, key: string, from: Nanos, to: Nanos): boolean {
+    const isCopy = (entry: Entry): boolean => entry.node === node && entry.key === key && entry.created.by === undefined;
+    return this.#record.all.some((entry) => isCopy(entry) && entry.from >= from && entry.from <= to);
+  }
+
   /** Since when all stores have been watched at this time; `NEVER` if one is not. */
   watchedSince(at: Nanos): Nanos {
     const watchOf = (store: string) => this.#record.watches.get(store)?.find(({ from, to }) => from <= at && to >= Math.min(at, this.end));

@@ -24,9 +24,11 @@ const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | 
   const retaken = own.find(({ created, from }) => {
     const isLater = created.line > change.line && (created.exchange?.at ?? 0) > turn.entered.at;
     const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND && other.to > from)).size >= evidence.quorum;
-    // After a rival's hold, no later signal could undo the harm.
+    // A lease that was seen extended after a rival's hold fails the run anyway, however soon the holder leaves.
     const followsRival =
-      turn.asked && exited?.how === 'done' && evidence.entriesOfKey(key, change.at, from).some((other) => wasUsed(other, from));
+      (turn.extendedAt ?? 0) > change.at &&
+      exited?.how === 'done' &&
+      evidence.entriesOfKey(key, change.at, from).some((other) => wasUsed(other, from));
     const reaction = followsRival ? 0 : REACTION;
     return isLater && hasQuorum && evidence.workedOnAfter(turn, created.exchange?.reply?.at ?? evidence.end) > reaction;
   });
@@ -52,15 +54,13 @@ const twoRounds = (exchanges: readonly Exchange[], { turn }: Loss, evidence: Evi
 
 type IsRenewal = (exchange: Exchange) => boolean;
 
-const MAY_RENEW = /^(script|P?EXPIRE)/i;
-
-/** A renewal is known by its effect. If none has succeeded in the run, it is the script or EXPIRE that neither acquires nor releases. */
+/** A renewal is known by its effect. If none has succeeded in the run, it is the request that sets an expiry, and does not acquire. */
 const renewalTest = ({ entries }: Evidence): IsRenewal => {
   const shapesOf = (changes: readonly (Change | undefined)[]) => new Set(changes.flatMap((change) => change?.exchange?.shape ?? []));
   const renewals = shapesOf(entries.flatMap(renewalsOf));
   if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
   const others = shapesOf(entries.flatMap(({ created, ended }) => [created, ended]));
-  return ({ shape, reply }) => MAY_RENEW.test(shape) && !others.has(shape) && (reply?.text === '0' || reply?.text === 'nil');
+  return ({ shape, setsExpiry, reply }) => setsExpiry === true && !others.has(shape) && (reply?.text === '0' || reply?.text === 'nil');
 };
 
 const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): Accusation | undefined => {

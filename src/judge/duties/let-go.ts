@@ -111,7 +111,7 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evide
   const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean => !cancels && !(delaysLinks && isLinkWorking);
   const isDisturbed =
     evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).some(({ kind }) => hinders(effectsOf(kind))) ||
-    evidence.hasLostConnection(process, entry.from, entry.to) ||
+    evidence.hasLostConnection(process, Math.min(entry.from, entered.at), entry.to) ||
     evidence.turnsAt(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
   if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) return undefined;
   return {

@@ -74,6 +74,13 @@ export interface Accusation {
   readonly faultsSince?: Nanos;
 }
 
+/** Redis answers the commands of a transaction with QUEUED. Their results are in the reply to EXEC. */
+const resultsOf = ({ actor, node, at, line, outcome }: ProofLine, evidence: Evidence): ProofLine[] => {
+  if (!outcome?.startsWith('QUEUED')) return [];
+  const exec = evidence.lockExchanges(actor, at, evidence.end).find((one) => one.text === 'EXEC' && one.node === node && one.line > line);
+  return exec ? [exchangeLine(exec)] : [];
+};
+
 export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, evidence: Evidence): Finding => {
   const times = lines.map(({ at }) => at);
   const [from, to] = [Math.min(...times), Math.max(...times)];
@@ -81,7 +88,8 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
     .faultsOn(processOf(contenders[0]), faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
     .map(({ injectAt, injectLine, words }): ProofLine => ({ at: injectAt, line: injectLine, actor: 'test', text: words }));
-  const proof = [...new Map([...faults, ...lines].map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
+  const all = [...faults, ...lines.flatMap((line) => resultsOf(line, evidence)), ...lines];
+  const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
   return {
     check: name.slice(0, name.indexOf(':')) as CheckName,
     class: classOf(name),

@@ -63,10 +63,11 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
   const check = evidence
     .lockExchanges(culprit, since ?? change.at, evidence.earliest(change))
     .findLast(({ id, node, changes }) => id !== exchange?.id && node === exchange?.node && changes.length === 0);
-  const isAcquire = what === 'overwritten' && turn?.asked !== undefined && since === turn.from;
-  const means = isRedis(evidence.run.begin) ? (isAcquire ? 'SET … NX, or a script' : 'a script') : 'a conditional request';
-  // A proof lists requests as they were sent.
+  const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
+  const means = isRedis(evidence.run.begin) ? (isAcquire ? 'SET … NX PX, or a script' : 'a script') : 'a conditional request';
+  // A proof lists requests as they were sent, and those of one moment as the server ran them.
   const wasOvertaken = exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
+  const isRace = wasOvertaken && change.at - exchange.at < ROUNDING;
   return {
     name,
     contenders: [culprit, victim.asker],
@@ -74,12 +75,15 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
     text: `${culprit} ${verb} ${entry.key}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
     advice: evidence.sharesSession(culprit, entry, change.at)
       ? OWN_IDENTITY
-      : `${isAcquire ? 'Check and take the lock' : `Compare the token and ${action}`} in one request: ${means}.`,
+      : `${isAcquire ? 'Check the key, take it and set its expiry' : `Compare the token and ${action}`} in one request: ${means}.`,
     proof: [
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),
       ...(victim.entered.at < change.at ? enterLine(victim) : []),
-      changeLine(change, `and ${wasOvertaken ? 'by then ' : ''}the key was ${victim.asker}'s`),
+      {
+        ...changeLine(change, `and ${wasOvertaken && !isRace ? 'by then ' : ''}the key was ${victim.asker}'s`),
+        ...(isRace && { at: change.at }),
+      },
     ],
   };
 };

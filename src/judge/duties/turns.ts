@@ -23,6 +23,8 @@ export interface Turn {
   exited?: Moment & { readonly how: 'done' | 'lost' | 'left' | 'died' };
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
   wasRefusedExtension?: true;
+  /** When its lease was last seen or reported to be extended. */
+  extendedAt?: Nanos;
   /** The test extends the lease, and not the lock. */
   isExtendedOnDemand?: true;
   /** Its release was cancelled, and the program did not repeat it. */
@@ -59,6 +61,10 @@ export class Turns {
     'invoke extend': (event) => {
       const turn = this.#turnOf(event);
       if (turn && !event.seen && !event.reported) turn.isExtendedOnDemand = true;
+    },
+    'ok extend': (event) => {
+      const turn = this.#turnOf(event);
+      if (turn?.asked) turn.extendedAt = event.at;
     },
     'fail extend': (event) => this.#refusedExtension(event),
     'info extend': (event) => this.#refusedExtension(event),

@@ -71,8 +71,12 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
 /** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can mend NOSCRIPT. */
 const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
   const [{ asker, process, key }] = turns;
-  const errors = evidence.lockExchanges(process, from, to).filter(({ reply }) => reply?.error && !UNREADY.test(reply.text));
-  const [first, last] = [errors[0], errors.at(-1)];
+  const sent = evidence.lockExchanges(process, from, to);
+  const errors = sent.filter(({ reply }) => reply?.error && !UNREADY.test(reply.text));
+  const last = errors.at(-1);
+  // The asker has recovered from an error if the same request has worked since.
+  const workedAt = new Map(sent.flatMap(({ shape, at, reply }) => (reply && !reply.error && at < (last?.at ?? 0) ? [[shape, at]] : [])));
+  const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = last.reply?.text.split(' ')[0];
   if (to - from < (error === 'NOSCRIPT' ? RELOAD + evidence.paused(process, from, to) : bound)) return undefined;

@@ -242,7 +242,8 @@ export class Nemesis {
       await this.#detention.cancel(step);
       return undefined;
     }
-    log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms`);
+    const key = step.when.on === 'key' ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}` : '';
+    log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms${key}`);
     // On a busy machine, a key may come and go between two looks. That says nothing about the lock.
     const isKeyOverlooked = step.when.on === 'key' && wasGranted;
     if (step.leftOut !== undefined && !isKeyOverlooked) throw new UsageError(step.leftOut);

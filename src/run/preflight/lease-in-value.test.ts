@@ -1,11 +1,13 @@
 import { expect, it } from 'vitest';
-import { leaseInValue } from './lease-in-value.ts';
+import type { HistoryEvent } from '../../model/event.ts';
+import { leaseInValue, mayReadValue } from './lease-in-value.ts';
 
 const NOW = 1_798_300_722_100;
 
 it.each([
   ['seconds with a fraction', '1798300729.08', { leaseInValue: true }],
-  ['whole seconds, rounded up', '1798300730', { leaseInValue: true }],
+  ['whole seconds', '1798300729', { leaseInValue: true, ownTtl: 6_000 }],
+  ['a lease just below the requested one', '1798300728.08', { leaseInValue: true, ownTtl: 6_000 }],
   ['milliseconds after an owner', 'host-7:1798300729050', { leaseInValue: true }],
   ['nanoseconds in JSON', '{"since":1798300722,"until":1798300729050000000}', { leaseInValue: true }],
   ['a lease of its own', '1798300752.05', { leaseInValue: true, ownTtl: 30_000 }],
@@ -14,3 +16,10 @@ it.each([
   ['a random number', '4798300729', undefined],
   ['no value', undefined, undefined],
 ])('reads %s', (_, value, lease) => expect(leaseInValue(value, NOW)).toEqual(lease));
+
+it('finds a waiter that reads the value, but not by its release', () => {
+  const request = (at: number, shape: string) => ({ type: 'request', by: 'c2', topic: 'lock', at, shape }) as HistoryEvent;
+  const enter = { type: 'enter', writer: 'c2', at: 3 } as HistoryEvent;
+  expect(mayReadValue([request(1, 'SETNX'), request(2, 'GET'), enter], 'c2')).toBe(true);
+  expect(mayReadValue([request(1, 'SETNX'), request(2, 'SET NX'), enter, request(4, 'GET')], 'c2')).toBe(false);
+});

@@ -15,7 +15,7 @@ import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
-import { leaseInValue } from './lease-in-value.ts';
+import { leaseInValue, mayReadValue } from './lease-in-value.ts';
 import { observeJob, unreadableWorkLog } from './observe-job.ts';
 import { actsAsService, LOAD_HINT, observeService } from './observe-service.ts';
 import {
@@ -32,7 +32,7 @@ import {
   releasedKeys,
   valueIn,
 } from './observed-keys.ts';
-import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
+import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks, competeForLock, isRefusal } from './second-copy.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 
@@ -250,7 +250,7 @@ const inspectSecondHold = async (
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
   const inValue = can(on, 'redis') && hasOneHolder(contract) && !expires(heldAgain, key) ? leaseInValue(value, bed.wall) : undefined;
-  const lease = session ? await leaseOfSession(bed, key, session) : (inValue ?? leaseOf([held, heldAgain], key));
+  const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
   // No run will observe the lease of a key with several holders, so its renewal must show here.
   const renews = !session && !hasOneHolder(contract) && (await isRenewed(bed, key, lease));
   if (!session && !hasOneHolder(contract) && !renews) await holdAnew(bed, name, reported.word);
@@ -263,7 +263,7 @@ const inspectSecondHold = async (
   return {
     ...reported,
     key,
-    ...lease,
+    ...(inValue && mayReadValue(bed.events, SECOND_COPY) ? inValue : lease),
     ...(renews && { renews }),
     ...(free.has(key) && !expires(free, key) && { staysWhenFree: true }),
     sameValue: keepsValue && (secondValue === undefined || secondValue === value),

@@ -102,7 +102,7 @@ export const removedKeys = (bed: PreflightBed, keys: readonly string[]): Promise
   firstKeys(bed, keys, (now, key) => !now.has(key));
 
 /** The servers show what is left of a lease a moment after the grant. Libraries use round numbers, so the lease is rounded up to 100 ms. */
-const roundedLease = (longest: Millis): Pick<LockTraits, 'ownTtl'> => {
+export const roundedLease = (longest: Millis): Pick<LockTraits, 'ownTtl'> => {
   if (longest < 0) return { ownTtl: null };
   return longest <= PREFLIGHT_TTL && longest > PREFLIGHT_TTL - 900 ? {} : { ownTtl: Math.ceil(longest / 100) * 100 };
 };

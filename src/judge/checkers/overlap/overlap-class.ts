@@ -95,7 +95,8 @@ const endWithoutLease = (earlier: Grant, later: Grant, run: RunState): Nanos => 
   const isSessionGrant = earlier.keySeenAt === undefined && session !== undefined && grantingNodes(earlier).length > 0;
   const seenAt = isSessionGrant ? earlier.okAt : earlier.keySeenAt;
   if (seenAt === undefined) return Number.POSITIVE_INFINITY;
-  if (earlier.start + hiddenLease <= later.okAt) return earlier.start + hiddenLease;
+  // The program counts its lease from its own clock, a moment before the grant is observed.
+  if (earlier.start + 0.9 * hiddenLease <= later.okAt) return Math.min(earlier.start + hiddenLease, later.okAt);
   if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) return Number.POSITIVE_INFINITY;
   const hasEnded =
     earlier.isSessionKey || isSessionGrant ? hasSessionEnded(earlier, later, seenAt, run) : hasConnectionEnded(earlier, later, run);

@@ -62,8 +62,8 @@ export class TappedConnection {
         const piece = { bytes, message };
         this.#lanes.client.add(piece);
         if (!message) return;
-        const { id, topic, text, shape, listens } = message;
-        log.add({ type: 'request', ...name, id, topic, text, shape, ...(listens && { listens }) });
+        const { id, topic, text, shape, listens, setsExpiry } = message;
+        log.add({ type: 'request', ...name, id, topic, text, shape, ...(listens && { listens }), ...(setsExpiry && { setsExpiry }) });
         traps.onRequest(this, piece, message);
       },
       toClient: (bytes, message) => {

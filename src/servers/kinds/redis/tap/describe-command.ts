@@ -73,6 +73,13 @@ const isListening = (name: string, words: readonly string[]): boolean =>
   (name === 'CLIENT TRACKING' && words[2]?.toUpperCase() === 'ON') ||
   (name.startsWith('XREAD') && words.some((word) => word.toUpperCase() === 'BLOCK'));
 
+/** The shape of a request that sets an expiry, or of the script that it loads, if that script's source does. */
+export const expiringShapeIn = ({ name, shape }: Command, words: readonly string[]): string | undefined => {
+  if (/^P?EXPIRE(AT)?$/.test(name)) return shape;
+  const source = name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined;
+  return source !== undefined && /["']p?expire(at)?["']/i.test(source) ? shapeOf('EVAL', ['EVAL', source]) : undefined;
+};
+
 export const shortened = (word: string): string => (word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word);
 
 const sentence = (head: string, words: readonly string[]): string =>

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { type LockKeySpec, LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { Reply, Request } from '../../../links/tap/protocol.ts';
@@ -25,7 +26,7 @@ const open = (options: Partial<RedisProtocolOptions> = {}, keys: LockKeySpec = {
         if (reply) seen.replies.push(reply);
       },
     },
-    { keys: new LockKeys(keys), effects: new Map(), isInCluster: false, ...options },
+    { keys: new LockKeys(keys), effects: new Map(), expiringShapes: new Set(), isInCluster: false, ...options },
   );
   const send = (...commands: string[]): void => protocol.fromClient(Buffer.concat(commands.map((one) => encodeCommand(...one.split(' ')))));
   const answer = (...replies: string[]): void => protocol.fromServer(Buffer.from(replies.join('')));
@@ -151,4 +152,13 @@ it('offers only errors that the request could get', () => {
     '',
     '',
   ]);
+});
+
+it('marks the requests that set an expiry, also of a script that another connection has loaded', () => {
+  const renew = "return(redis.call('PEXPIRE',KEYS[1],9))";
+  const expiringShapes = new Set<string>();
+  open({ expiringShapes }).send(`SCRIPT LOAD ${renew}`);
+  const { seen, send } = open({ expiringShapes });
+  send(`EVALSHA ${createHash('sha1').update(renew).digest('hex')} 1 orders`, 'EXPIRE orders 3', 'EVAL return(1) 1 orders', 'GET orders');
+  expect(seen.requests.map(({ setsExpiry }) => setsExpiry)).toEqual([true, true, undefined, undefined]);
 });

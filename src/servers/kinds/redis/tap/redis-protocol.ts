@@ -3,7 +3,7 @@ import type { ServerError } from '../../../../model/trap.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
-import { type Command, describeCommand, SCRIPTS, SUBSCRIPTIONS } from './describe-command.ts';
+import { type Command, describeCommand, expiringShapeIn, SCRIPTS, SUBSCRIPTIONS } from './describe-command.ts';
 import { describePush, describeReply, describeResults, errorCodeOf } from './describe-reply.ts';
 import { encodeCommand, isError, type RespMessage, RespReader, type RespValue, textsOf } from './resp-reader.ts';
 import type { Sender, Senders, SentRequest } from './senders.ts';
@@ -26,6 +26,8 @@ export interface RedisProtocolOptions {
   readonly keys: LockKeys;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
+  /** The shapes that set an expiry. The source of a script passes only once, on any connection. */
+  readonly expiringShapes: Set<string>;
   /** A node of a cluster redirects a write, and never says READONLY. */
   readonly isInCluster: boolean;
   /** Only for a server of our own. On another, the tap inserts no command. */
@@ -102,7 +104,11 @@ export class RedisProtocol implements Protocol {
   #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
     const { by, newId, toServer } = this.#connection;
     const { name, topic, text, shape, listens } = command;
-    const request = { id: newId(), topic, text, shape, ...(listens && { listens }) };
+    const { expiringShapes } = this.#options;
+    const expiring = expiringShapeIn(command, words);
+    if (expiring !== undefined) expiringShapes.add(expiring);
+    const setsExpiry = topic === 'lock' && expiringShapes.has(shape);
+    const request = { id: newId(), topic, text, shape, ...(listens && { listens }), ...(setsExpiry && { setsExpiry }) };
     const sent = { by, request, words, isAnswered: false };
     this.#sender?.add(sent);
     if (command.getsReply) this.#awaited.push({ command, sent, confirmations: words.length - 1 });

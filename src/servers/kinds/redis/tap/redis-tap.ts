@@ -5,6 +5,7 @@ import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
 
 export const openRedisTap: OpenKindTap = ({ servers, keys, write }) => {
   const effects = new Map<string, ShapeEffect>();
+  const expiringShapes = new Set<string>();
   const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape } }, { what }) => {
     if (effects.get(shape) !== 'creates') effects.set(shape, what === 'created' ? 'creates' : 'writes');
   };
@@ -19,7 +20,7 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, write }) => {
     protocol(connection) {
       const watch = watches.get(connection.node);
       const watched = watch && { senders: watch.senders, onNotificationsSet: () => watch.attachAgain() };
-      return new RedisProtocol(connection, { keys, effects, isInCluster, ...(watched && { watched }) });
+      return new RedisProtocol(connection, { keys, effects, expiringShapes, isInCluster, ...(watched && { watched }) });
     },
     watch: {
       attached: Promise.all(all.map(({ attached }) => attached)).then(() => {}),
