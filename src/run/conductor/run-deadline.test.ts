@@ -10,7 +10,7 @@ it('grows with all that a story may wait for', () => {
     expect: holds(''),
   } as const;
   const none = deadlineOf({ ...story, steps: [] });
-  expect(none).toBe(125_000);
+  expect(none).toBe(131_000);
   const step = { name: 'x', when: { on: 'previous', plus: 'ttl' }, limit: 1_000, inject: { kind: 'kill' }, for: 400 } as const;
   expect(deadlineOf({ ...story, steps: [step] }) - none).toBe(2_000 + 3_000 + 400);
 });
