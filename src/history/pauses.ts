@@ -1,7 +1,11 @@
 /** The times in which contenders, or their programs, did not run. */
+import { TAP } from '../model/conversation.ts';
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { lengthWithin, longestWithin } from './time-span.ts';
+
+/** Only pauses of some length are recorded, so this share stands for a much slower link. */
+const STARVED = 1 / 5;
 
 export class Pauses {
   readonly #byContender = new Map<string, EventOf<'gap'>[]>();
@@ -24,6 +28,11 @@ export class Pauses {
   longestIdle(contender: string, from: Nanos, to: Nanos): Nanos {
     const idle = this.of(contender).filter((gap) => gap.cpu < (gap.to - gap.from) / 2);
     return longestWithin(idle, from, to);
+  }
+
+  /** Whether the machine kept the tap from running for much of this time. All requests of the contenders pass it. */
+  starvedTap(from: Nanos, to: Nanos): boolean {
+    return this.total(TAP, from, to) > STARVED * (to - from);
   }
 
   /** The total time in which the contender's own process did not run. */

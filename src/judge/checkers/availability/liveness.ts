@@ -13,7 +13,7 @@ import { GrantTimes } from './grant-times.ts';
 import { HangingAttempts, PENDING_TTLS } from './hanging-attempts.ts';
 import { LeasedTime } from './leased-time.ts';
 import { LostPermits } from './lost-permits.ts';
-import { SILENCE, SilentServers } from './silent-servers.ts';
+import { SilentServers } from './silent-servers.ts';
 import { type StandstillSummary, Standstills } from './standstills.ts';
 
 const DEATHS_REMEMBERED = 100;
@@ -120,7 +120,7 @@ export class Liveness implements Checker {
     const blocked = this.#blockingKeys.excuseAt(to);
     if (blocked !== undefined) return blocked;
     if (this.#hadOnlyRestarted(from, to)) return 'its programs had been restarted, and had only just asked for it';
-    return this.#silent.most(from, to) ? SILENCE : undefined;
+    return this.#silent.excuse(from, to);
   }
 
   /** Programs that end again and again are no such case: their lock may be the reason. */

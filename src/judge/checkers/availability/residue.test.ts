@@ -21,6 +21,12 @@ describe('residue', () => {
     expect(check(story)).toMatchObject({ verdict: 'pass', values: { left: 0 } });
   });
 
+  it('does not blame the lock for a key while the machine hardly ran the tap', () => {
+    const story = new HistoryBuilder().turn('c1').wait(600);
+    story.line('tap', { type: 'gap', from: story.now - 400e6, to: story.now, cpu: 0 }).observed({ 'redis-1': 'c1' });
+    expect(check(story).values).toMatchObject({ left: 0 });
+  });
+
   it('takes no key for left behind that stays when the lock is free', () => {
     const story = left(new HistoryBuilder()).observed({ 'redis-1': 'nobody' }).wait(600).observed({ 'redis-1': 'nobody' }).finish();
     const result = runChecker(Residue, story, { topology: 'single', staysWhenFree: true });

@@ -120,6 +120,8 @@ export class Residue implements Checker {
   #leftBehind(key: string, { node, value, pttl }: ObservedCopy, from: Nanos): string | undefined {
     const done = this.#keyOwners.doneWith(key, value);
     if (!done || from - done.at <= GRACE || !this.#isHealthySince(node, done.since)) return undefined;
+    // A request that timed out in the tap may have arrived after its release.
+    if (this.#run.pauses.starvedTap(done.since, from)) return undefined;
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
       const isRenewed = this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + GRACE;

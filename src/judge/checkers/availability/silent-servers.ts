@@ -12,8 +12,8 @@ import type { Handlers } from '../checker.ts';
 /** At least this many of the latest attempts are remembered. */
 const ATTEMPTS_REMEMBERED = 10_000;
 
-/** The reason why a standstill in such a time does not count. */
-export const SILENCE = 'most attempts were not answered in time, by servers that no fault had touched';
+const SILENCE = 'most attempts were not answered in time, by servers that no fault had touched';
+const STARVATION = 'this machine was too busy to pass the requests on in time';
 
 /** The end of an attempt or a request. */
 interface Sample {
@@ -72,11 +72,12 @@ export class SilentServers {
     remember(this.#requests, { at: event.at, dueToSilence: isAbandoned });
   }
 
-  /** Whether most failed attempts between `from` and `to` were due to silent servers. */
-  most(from: Nanos, to: Nanos): boolean {
+  /** Why missing grants between `from` and `to` do not count; undefined if the servers were heard. */
+  excuse(from: Nanos, to: Nanos): string | undefined {
+    if (this.#run.pauses.starvedTap(from, to)) return STARVATION;
     // A lock that hangs after one timeout has no excuse, so the timeouts must go on.
     const halfway = (from + to) / 2;
     const keptTimingOut = wereMostSilent(this.#requests, from, halfway) && wereMostSilent(this.#requests, halfway, to);
-    return keptTimingOut || wereMostSilent(this.#attempts, from, to);
+    return keptTimingOut || wereMostSilent(this.#attempts, from, to) ? SILENCE : undefined;
   }
 }

@@ -111,6 +111,16 @@ describe('a standstill', () => {
     expect(outstayed([{ node: 'redis-1', said: 'refused', at: 0 }])).toMatchObject({ standstills: 0 });
   });
 
+  it('is not known where the machine did not run the tap for much of the time', () => {
+    const withPauses = (length: number) => {
+      const story = new HistoryBuilder().turn('c1');
+      for (let second = 0; second < 8; second += 1)
+        asks(story, 1, 'c2').line('tap', { type: 'gap', from: story.now - length * 1e6, to: story.now, cpu: 0 });
+      return check(story.turn('c1')).verdict;
+    };
+    expect([100, 400].map(withPauses)).toEqual(['fail', 'inconclusive']);
+  });
+
   it('is not known where servers that no fault has touched were silent', () => {
     const silent = (story: HistoryBuilder, seconds: number): HistoryBuilder => {
       for (let second = 0; second < seconds; second += 1) {

@@ -11,7 +11,7 @@ import type { Finding } from '../../../model/verdict.ts';
 import { type Handlers, inOrder } from '../checker.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 import { DeadWaiters } from './dead-waiters.ts';
-import { SILENCE, type SilentServers } from './silent-servers.ts';
+import type { SilentServers } from './silent-servers.ts';
 import { UnusedPrimary } from './unused-primary.ts';
 
 const KEYS_REMEMBERED = 1_000;
@@ -37,8 +37,8 @@ interface EndedStandstill {
   readonly lines: readonly number[];
   /** Sentences about queue entries and missed steps, for the finding. */
   readonly details: string;
-  /** Servers without a fault did not answer, so that the standstill does not count. */
-  readonly silence: boolean;
+  /** Why it does not count: servers without a fault were not heard. */
+  readonly silence: string | undefined;
 }
 
 export interface StandstillSummary {
@@ -150,7 +150,7 @@ export class Standstills {
       .join('');
     const { inWords } = this.#deadWaiters;
     const queueEntries = inWords && ` ${inWords}`;
-    const silence = this.#silent.most(from, to);
+    const silence = this.#silent.excuse(from, to);
     if (silence) this.#isUncertain = true;
     else {
       this.#count += 1;
@@ -178,7 +178,7 @@ export class Standstills {
     const findings = otherStandstills.map(({ details, silence, ...standstill }): Finding => {
       const { key, from, to, contenders } = standstill;
       const text = `Nobody was granted ${key} for ${span(from, to)}, though ${list(contenders)} wanted it and ${SERVERS_NEEDED[this.#run.servers.needs]}.${details}`;
-      return { check: 'liveness', text, ...standstill, counts: !silence, ...(silence && { why: SILENCE }) };
+      return { check: 'liveness', text, ...standstill, counts: !silence, ...(silence && { why: silence }) };
     });
     return {
       count: this.#count - (this.#ended.length - otherStandstills.length) + (unused ? 1 : 0),
