@@ -193,6 +193,7 @@
   version: "4.8.0"
   worker: { sources: [RedissonWorker.java], package: "org.redisson:redisson", with: { "org.slf4j:slf4j-simple": "2.0.17" } }
   usage: "`RLock.lock()`, with its watchdog"
+  note: It asks `WAIT` for all replicas, and by design refuses the lock only if none confirms. So a failover to a lagging replica can lose the lock.
   rows:
     - { on: single }
     - { on: sentinel }
