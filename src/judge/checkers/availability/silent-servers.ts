@@ -12,7 +12,7 @@ import type { Handlers } from '../checker.ts';
 /** At least this many of the latest attempts are remembered. */
 const ATTEMPTS_REMEMBERED = 10_000;
 
-const SILENCE = 'most attempts were not answered in time, by servers that no fault had touched';
+const SILENCE = 'most attempts were not answered in time, by servers without a fault';
 const STARVATION = 'this machine was too busy to pass the requests on in time';
 
 /** The end of an attempt or a request. */
@@ -37,6 +37,8 @@ export class SilentServers {
   readonly #requests: Sample[] = [];
   /** By connection: when the request was sent that waits for its reply. */
   readonly #pending = new Map<number, Nanos>();
+  /** By contender and node: when the last reply passed the tap. */
+  readonly #heardAt = new Map<string, Nanos>();
 
   constructor(run: RunState) {
     this.#run = run;
@@ -48,16 +50,20 @@ export class SilentServers {
     request: (event) => {
       if (!event.listens) this.#pending.set(event.connection, event.at);
     },
-    reply: (event) => this.#settled(event),
+    reply: (event) => {
+      this.#heardAt.set(`${event.by} ${event.node}`, event.at);
+      this.#settled(event);
+    },
     connection: (event) => {
       if (event.state === 'closed') this.#settled(event);
     },
   };
 
-  #refused({ at, answers = [] }: EventOf<'fail' | 'info'>): void {
+  #refused({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { faults, servers } = this.#run;
-    // A fault may have broken the lock's connection, which the lock must restore by itself.
-    const wasHit = (node: string): boolean => faults.all.some((fault) => servers.hitBy(fault).includes(node));
+    // A fault may have broken the lock's connection, which the lock must restore by itself. A later reply shows that it has.
+    const wasHit = (node: string): boolean =>
+      faults.all.some((fault) => servers.hitBy(fault).includes(node) && fault.healedAt > (this.#heardAt.get(`${writer} ${node}`) ?? 0));
     const silent = answers.filter(({ node, said }) => said === 'timeout' && !wasHit(node));
     remember(this.#attempts, { at, dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded });
   }

@@ -121,7 +121,7 @@ describe('a standstill', () => {
     expect([100, 400].map(withPauses)).toEqual(['fail', 'inconclusive']);
   });
 
-  it('is not known where servers that no fault has touched were silent', () => {
+  it('is not known where servers without a fault were silent', () => {
     const silent = (story: HistoryBuilder, seconds: number): HistoryBuilder => {
       for (let second = 0; second < seconds; second += 1) {
         const op = story.wait(1_000).invoke('c2', 'acquire');
@@ -138,6 +138,13 @@ describe('a standstill', () => {
       silent(new HistoryBuilder().turn('c1').fault('reset', 'inject', { nodes }).fault('reset', 'healed', { nodes }), 8);
     expect(check(touched(['redis-1']).turn('c1')).verdict).toBe('fail');
     expect(check(touched(['redis-3']).turn('c1')).verdict).toBe('inconclusive');
+    // A reply after the fault shows that it has.
+    const heard = new HistoryBuilder()
+      .turn('c1')
+      .fault('reset', 'inject', { nodes: ['redis-1'] })
+      .fault('reset', 'healed', { nodes: ['redis-1'] });
+    heard.wait(10).line('tap', { type: 'reply', by: 'c2', node: 'redis-1', connection: 1, text: 'nil' });
+    expect(check(silent(heard, 8).turn('c1')).verdict).toBe('inconclusive');
     // It was refused for most of the time.
     expect(check(asks(silent(new HistoryBuilder().turn('c1'), 2), 8, 'c2').turn('c1')).verdict).toBe('fail');
   });
