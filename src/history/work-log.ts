@@ -14,7 +14,7 @@ import { writeLine } from './writer.ts';
 /** Polling works on every machine. File watchers may run out where editors watch many files. */
 const POLL_INTERVAL: Millis = 10;
 
-/** After a longer time between two polls, an `enter` says since when it may have been waiting. */
+/** After a longer time between two polls, a line says since when it may have been waiting. */
 const LATE_POLL: Nanos = nanos(100);
 
 interface ProgramHold {
@@ -28,7 +28,7 @@ interface LineDetails {
   readonly at?: Nanos | undefined;
   /** For an `exit`: the hold has ended at an unknown time. */
   readonly left?: true;
-  /** For an `enter`: the earliest time at which it may have happened. */
+  /** The earliest time at which it may have happened. */
   readonly since?: Nanos | undefined;
 }
 
@@ -92,14 +92,15 @@ export class WorkLog implements Disposable {
   /** Writes a line as if a program had reported it. @returns false for an `exit` without its `enter` */
   record(program: ProgramLine, { at = this.#options.clock.now(), left, since }: LineDetails = {}): boolean {
     const event = this.#eventOf(program, at);
+    const late = since !== undefined && at - since > LATE_POLL && { since };
     if (event.type === 'enter') {
-      this.#enter(since !== undefined && at - since > LATE_POLL ? { ...event, since } : event);
+      this.#enter({ ...event, ...late });
       return true;
     }
     const holds = this.#holds.get(nameOf(event));
     const hold = holds?.pop();
     if (holds?.length === 0) this.#holds.delete(nameOf(event));
-    if (hold && !hold.isInner) this.#write({ ...event, ...hold.line, ...(left && { left }) });
+    if (hold && !hold.isInner) this.#write({ ...event, ...hold.line, ...late, ...(left && { left }) });
     return hold !== undefined;
   }
 

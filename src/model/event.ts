@@ -199,6 +199,8 @@ export interface Exit {
   readonly key: string;
   /** The program had left by itself, and nobody knows when. */
   readonly left?: true;
+  /** As in `enter`: the line was read late. */
+  readonly since?: Nanos;
   /** It left because its lock said that it was lost. */
   readonly lost?: true;
   /** The latest possible end of its lease, as the servers showed it when the work was over. Only of a lock that shows its lease (custom locks, and ours on ZooKeeper), and of work longer than the ttl. */

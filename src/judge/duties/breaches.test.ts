@@ -216,6 +216,14 @@ describe('keep it', () => {
   const givenUp = (talk: Talk) => onEach(talk, THREE.slice(1), 'c1', 'DEL', '1', DELETED).lose('c1');
   judge([
     ['it deletes its key and works on', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(800), 'continuity:early-release'],
+    [
+      'its exit was read late',
+      () => {
+        const talk = new Talk().take('c1').send('c1', 'DEL', '1', DELETED);
+        const since = talk.now;
+        return talk.wait(800).line('c1', { type: 'exit', op: 0, key: KEY, since });
+      },
+    ],
     ['it deletes its key and reports that', () => new Talk().take('c1').send('c1', 'DEL', '1', DELETED).wait(20).lose('c1')],
     ['it gives up because one of three fails', () => heldOnThree().during('c1>redis-1', givenUp), 'continuity:early-release'],
     ['it gives up because two of three fail', () => heldOnThree().during('c1>redis-1', (talk) => talk.during('c1>redis-2', givenUp))],

@@ -148,7 +148,7 @@ export class Evidence {
   /** How long the holder was certainly at work after this moment, without a report of a lost lock. */
   workedOnAfter({ process, exited }: Turn, moment: Nanos): Nanos {
     if (exited?.how === 'left') return 0;
-    const end = exited?.at ?? this.end;
+    const end = exited?.since ?? exited?.at ?? this.end;
     return end - moment - this.paused(process, moment, end);
   }
 }

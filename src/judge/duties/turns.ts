@@ -19,8 +19,8 @@ export interface Turn {
   /** Absent for a self-driven program, which reports only its holds. */
   readonly asked?: Moment;
   entered?: Moment;
-  /** The end of the hold. `left`: the program had left earlier, at an unknown time. */
-  exited?: Moment & { readonly how: 'done' | 'lost' | 'left' | 'died' };
+  /** The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its line was read late. */
+  exited?: Moment & { readonly how: 'done' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined };
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
   wasRefusedExtension?: true;
   /** When its lease was last seen or reported to be extended. */
@@ -71,7 +71,7 @@ export class Turns {
     exit: (event, line) => {
       const turn = this.#turnOf(event);
       if (!turn) return;
-      turn.exited = { at: event.at, line, how: event.left ? 'left' : event.lost ? 'lost' : 'done' };
+      turn.exited = { at: event.at, line, since: event.since, how: event.left ? 'left' : event.lost ? 'lost' : 'done' };
       if (!turn.asked || event.left) this.#end(event);
     },
     'ok release': (event) => this.#end(event),
