@@ -69,7 +69,7 @@ const pageOf = async (browser: Browser, file: string, name: string, height: numb
   }
 };
 
-/** The starter's lock has a bug, so this command fails. */
+/** The starter's lock lacks precautions, so this command fails. */
 const writeScorecard = (cwd: string, file: string): void => {
   execFileSync(process.execPath, [COMMAND, 'init', 'python'], { cwd });
   const words = ['run', '--on', 'single', '--infra', 'local', '--report', `html=${file}`, '--', 'python', 'worker.py'];
