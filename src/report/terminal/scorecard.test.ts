@@ -83,7 +83,7 @@ it('finds no bug in a correct lock, and explains on demand what no such lock sur
     /No bug found in your lock, but 1 of 2 runs hit a limit of this kind of lock\n\n Limits of every lock on Sentinel: crash-restart\n {3}This is no sign of a bug in your code.*\n Safe: baseline\n/,
   );
   expect(card([SAFE, OF_ITS_KIND])).not.toContain('NOT SAFE');
-  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*no sign of a bug.*\n.*\n ✗ crash-restart {2}NOT SAFE {2}c3 got the lock/);
+  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*no sign of a bug.*\n ✗ crash-restart {2}NOT SAFE {2}c3 got the lock/);
 });
 
 it('prints the options that accept the limits, once no bug is left that they would accept too', () => {
