@@ -58,8 +58,9 @@ it('does not pass a service whose jobs outlast their lease, though no copy met a
   );
 });
 
-it('does not pass a service that states three permits, and never uses them all', async () => {
-  using command = baseline({ KEYS: '1', MORE: ',"permits":3' });
+it('fails a service that states three permits, and refuses a second holder', async () => {
+  using command = baseline({ KEYS: '1', LEASE: '5000', MORE: ',"permits":3' });
   const { runs } = JSON.parse((await command.finished).stdout);
-  expectRuns(runs, [{ verdict: 'inconclusive', doubts: ['The 3 permits were never all taken, so their limit was not tested.'] }]);
+  expectRuns(runs, [{ verdict: 'unavailable' }]);
+  expect(runs[0].outcome).toContainEqual(expect.stringContaining('is short of 2 permits'));
 });
