@@ -11,6 +11,9 @@ import type { HeldTurn, Turn } from './turns.ts';
 /** What a busy server may need beyond a lease or a session. */
 export const GRACE: Nanos = nanos(1_500);
 
+/** The turns of the entry's owner that were under way when it was created. */
+const makersOf = (entry: Entry, evidence: Evidence): Turn[] => evidence.turnsAt(entry, evidence.earliest(entry.created));
+
 /** The last turn of the entry's owner before this time. */
 const lastTurn = (entry: Entry, before: Nanos, evidence: Evidence): Turn | undefined =>
   evidence.turnsAt(entry, evidence.earliest(entry.created), before).at(-1);
@@ -30,7 +33,7 @@ const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined 
   const turn = renewal && lastTurn(entry, renewal.at, evidence);
   // A self-driven program does not report an attempt, so it may still be about to enter.
   if (!renewal || !turn || renewal.at + LAG > evidence.end) return undefined;
-  const [maker] = evidence.turnsAt(entry, evidence.earliest(entry.created));
+  const [maker] = makersOf(entry, evidence);
   const wasReentered = maker !== undefined && !maker.entered && maker.asker === turn.asker && turn.entered !== undefined;
   return {
     name: 'residue:still-renewed',
@@ -46,7 +49,7 @@ const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined 
 
 /** The entry was made for an attempt that is over, or its owner has queued again behind it. */
 const isAbandoned = (entry: Entry, { from, to }: Stall, evidence: Evidence): boolean => {
-  const makers = evidence.turnsAt(entry, evidence.earliest(entry.created));
+  const makers = makersOf(entry, evidence);
   const hasSuccessor = evidence
     .entriesOfKey(entry.key, to)
     .some((other) => other.owner === entry.owner && other.node === entry.node && other.from > entry.from);
@@ -63,7 +66,7 @@ const blocking = (stall: Stall, evidence: Evidence): Accusation | undefined => {
   if (entry?.owner === undefined || evidence.run.begin.staysWhenFree || !evidence.isMutex) return undefined;
   const { owner, key, created } = entry;
   const hasNoEnd = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
-  const turn = evidence.turnsAt(entry, evidence.earliest(created))[0];
+  const [turn] = makersOf(entry, evidence);
   if (!(hasNoEnd || (created.ephemeral && !turn?.died && isAbandoned(entry, stall, evidence)))) return undefined;
   const accused = {
     contenders: [owner, ...(waiter.process === owner ? [] : [waiter.asker])] as const,

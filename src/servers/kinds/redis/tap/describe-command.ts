@@ -77,7 +77,8 @@ const isListening = (name: string, words: readonly string[]): boolean =>
 export const expiringShapeIn = ({ name, shape }: Command, words: readonly string[]): string | undefined => {
   if (/^P?EXPIRE(AT)?$/.test(name)) return shape;
   const source = name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined;
-  return source !== undefined && /["']p?expire(at)?["']/i.test(source) ? shapeOf('EVAL', ['EVAL', source]) : undefined;
+  if (source === undefined || !/["']p?expire(at)?["']/i.test(source)) return undefined;
+  return name === 'EVAL' ? shape : shapeOf('EVAL', ['EVAL', source]);
 };
 
 export const shortened = (word: string): string => (word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word);
