@@ -14,7 +14,7 @@ const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
   run.lock.timeout !== undefined &&
   cause.kill.healAt < cause.later.grant.okAt;
 
-/** Its servers froze, and the holder itself ran. Its own clock would have told it to stop. */
+/** The servers were frozen, but the holder was not paused. A timer in the holder could have stopped its work in time. */
 const couldHaveLeft = (cause: Cause): boolean => cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
 
 const hasExpiredVotes = ({ class: name, cause }: DiagnosedOverlap): boolean =>

@@ -50,7 +50,7 @@ const changesOwner = ({ what, by, command, exchange }: Change, { owner }: Entry)
 /** Two lines of the tap agree on an expiry to this much. */
 const SAME_EXPIRY: Nanos = nanos(50);
 
-/** A new watch lists the entries without their owners. A place in a queue has a name of its own, and another entry has its value and expiry. */
+/** A new watch lists entries without their owners. A place in a queue is recognised by its name, and any other entry by its value and expiry. */
 const isListedAgain = (listed: Change, { created, updates }: Entry): boolean => {
   const { at, ttl, value } = updates.at(-1) ?? created;
   if (listed.queued) return true;

@@ -105,8 +105,8 @@ export class LostSignal implements Checker {
 
   #signalsInWords(): string {
     const notifiedWithin = this.#longest === undefined ? [] : [`told within ${duration(this.#longest)}`];
-    if (this.#never === 1 && this.#told === 0 && this.#early === 0) return 'it was not told before it left';
-    const never = this.#never === 0 ? [] : [`${this.#never} ${this.#never === 1 ? 'was' : 'were'} not told`];
+    if (this.#never === 1 && this.#told === 0 && this.#early === 0) return 'no lost signal before its exit';
+    const never = this.#never === 0 ? [] : [`${this.#never} without a lost signal`];
     const early = this.#early === 0 ? [] : [`${this.#early} told so too early`];
     return [...never, ...notifiedWithin, ...early].join(', ') || 'nothing to tell';
   }
