@@ -32,6 +32,8 @@ export type Witness = (typeof WITNESSES)[number];
 export interface ServiceLocks {
   /** Their keys, with at most one `*`. */
   readonly pattern: string;
+  /** The shapes of the requests that were seen to acquire such a key. Absent in the runs of older versions. */
+  readonly acquires?: readonly string[];
   /** The shapes of the requests with which a release begins or ends. Empty if no such request names its key. */
   readonly releases: readonly string[];
 }

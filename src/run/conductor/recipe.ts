@@ -26,7 +26,7 @@ const serviceOptions = z.object({ load: z.string(), key: z.string(), enter: text
 const service = z.object({
   hasOwnWork: z.boolean(),
   busiestKey: z.string().optional(),
-  locks: z.object({ pattern: z.string(), releases: texts }).optional(),
+  locks: z.object({ pattern: z.string(), acquires: texts.optional(), releases: texts }).optional(),
   log: z.object({ sample: texts, prefix: z.string(), suffix: z.string(), outlastsRelease: z.literal(true).optional() }).optional(),
 });
 const source = z.union([

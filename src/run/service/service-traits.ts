@@ -83,7 +83,7 @@ export const serviceOnRedis = (name: string, kind: LockKind, { log: seenLog, loa
     );
   const log = logOf(kind, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
-  const acquires = uses.map(({ acquire }) => acquire.shape);
+  const acquires = [...new Set(uses.map(({ acquire }) => acquire.shape))];
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
   if (!log && !showsReleases)
     throw new UsageError(`${name} takes ${pattern}, and its requests do not show when it releases such a key`, {
@@ -105,7 +105,7 @@ export const serviceOnRedis = (name: string, kind: LockKind, { log: seenLog, loa
     ...(isQueue && { isQueue }),
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
-      locks: { pattern, releases: showsReleases ? releases : [] },
+      locks: { pattern, acquires, releases: showsReleases ? releases : [] },
       ...(busiestKey !== undefined && { busiestKey }),
       ...(log && { log }),
     },
