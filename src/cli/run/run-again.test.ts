@@ -62,9 +62,15 @@ describe('a run that proved nothing', () => {
     expect(settled).toMatchObject({ made: 2, folder: 'failed', exitCode: 4, tries: ['unproved', 'failed'] });
   });
 
+  const stall = { check: 'liveness', text: 'The lock did not work again.', contenders: [], lines: [], counts: true } as const;
+  const stoodStill = (expected: string) => ({ ...unproved, expected, checks: [check('liveness', 'fail', '', '', [stall])] });
+
   it('is not repeated if the lock stood still: a later run that holds would hide that', async () => {
-    const stoodStill = { ...unproved, checks: [check('liveness', 'fail', '', '')] };
-    expect(await outcomeOf([stoodStill])).toMatchObject({ made: 1, exitCode: 3 });
+    expect(await outcomeOf([stoodStill('holds')])).toMatchObject({ made: 1, exitCode: 3 });
+  });
+
+  it.each(['unavailable', 'holds, or unavailable'])('is repeated if it stood still where the scenario expects "%s"', async (expected) => {
+    expect(await outcomeOf([stoodStill(expected), stoodStill(expected), stoodStill(expected)])).toMatchObject({ made: 3 });
   });
 });
 

@@ -32,6 +32,8 @@ export class FaultOnWork {
   /** A queue may hand out a job that lost its lock only at its next check. Without the keys, such a loss stays unnoticed. */
   readonly #mayLoseUnseen: boolean;
   readonly #needsRival: boolean;
+  /** An outage tests the copies that ask during it, whether or not one was at work. */
+  readonly #isOutage: boolean;
   /** The contenders whose own links the fault hit, until one of their programs has started. */
   #unstarted: readonly string[];
   /** The contenders that the fault hit, until one of them is known to have been at work. */
@@ -43,10 +45,10 @@ export class FaultOnWork {
   readonly #leftKeys = new Set<string>();
   /** For each hold whose key the fault may have removed: the first request of a rival after it. */
   readonly #rivals = new Map<Hold, AnsweredRival>();
-  #isTested: boolean;
+  #isTested = false;
 
   constructor(fault: FaultSpan, { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation) {
-    this.#isTested = isOutage;
+    this.#isOutage = isOutage;
     this.fault = fault;
     const { movesNodeClock, silencesNode, losesKeys } = effectsOf(fault.kind);
     this.#hitsOnce = movesNodeClock === true || (silencesNode !== undefined && !hasEnoughServers);
@@ -60,7 +62,7 @@ export class FaultOnWork {
   }
 
   get met(): boolean {
-    return this.#hitJobs.size > 0 && this.#unstarted.length === 0 && this.#idle.length === 0;
+    return (this.#isOutage || this.#hitJobs.size > 0) && this.#unstarted.length === 0 && this.#idle.length === 0;
   }
 
   started(contender: string, at: Nanos): void {
@@ -117,7 +119,7 @@ export class FaultOnWork {
     if (!this.met) return `"${words}" met nobody at work.`;
     if (this.#mayLoseUnseen)
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
-    if (this.#isTested || !Number.isFinite(provedAt)) return undefined;
+    if (this.#isOutage || this.#isTested || !Number.isFinite(provedAt)) return undefined;
     if (this.#needsRival)
       return `After "${words}" no other copy was refused a key that was held, so nothing shows whether its holder kept it.`;
     return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short?`;
