@@ -16,7 +16,7 @@ import { diagnose } from './cause/without-fault.ts';
 import { createCheckers } from './checkers/catalogue.ts';
 import type { Checker } from './checkers/checker.ts';
 import { EventDispatcher } from './checkers/event-dispatcher.ts';
-import type { LossFinding } from './checkers/hold-findings.ts';
+import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { Conversation } from './duties/conversation.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
@@ -95,12 +95,13 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   const findings = checks.flatMap((check) => check.findings);
   const mistakes = overlap && judgement.mistakes && { mistakes: mistakesBehind(judgement.mistakes, overlap, findings, facts) };
-  const judged = { ...judgement, ...mistakes, checks };
+  const remedy = remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts);
+  const judged = { ...judgement, ...mistakes, ...remedy, checks };
   return {
     ...(begin && { begin }),
     ...judgement,
     ...mistakes,
-    ...remedyOf(judged, overlap, facts),
+    ...remedy,
     checks: checks.map((check) => ({ ...check, findings: check.findings.map((finding) => published(finding, narrator)) })),
     unexpected: judgement.unexpected.map((finding) => published(finding, narrator)),
     ...(overlap ? explainOverlap(overlap, judged, narrator) : { outcome: explainWithoutOverlap(judged, passFacts, narrator) }),
@@ -111,7 +112,7 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
 
 /** A finding without the values that only the judge needs. */
 const published = (
-  { overlap, loss, cause, ...finding }: Finding & Partial<DiagnosedOverlap & LossFinding>,
+  { overlap, loss, cause, lasts, ...finding }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
   { start }: Narrator,
 ): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: start } } : finding);
 

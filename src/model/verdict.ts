@@ -132,6 +132,8 @@ export interface RunResult {
   readonly mistakes?: readonly string[];
   /** If the lock failed without breaking a duty: the precaution that would have prevented it. */
   readonly precaution?: PrecautionName;
+  /** The lock failed, and the history proves neither a bug nor a missing precaution nor a limit. Such a run has no `advice`. */
+  readonly causeUnknown?: true;
   /** What to change, if a precaution is missing or the cause is certain. A breach has its own advice. */
   readonly advice?: string;
   /** What kept the run from counting: unproved faults, missed triggers, damage of the file. */

@@ -13,6 +13,7 @@ export const pinOf = (judged: Judged): string => {
     ...field('violations', violations.join(', ') || undefined),
     ...field('mistakes', mistakes && (mistakes.join(', ') || 'none')),
     ...field('precaution', precaution),
+    ...field('cause', judged.causeUnknown && 'unknown'),
     ...field('advice', advice),
     ...section('checks', checks.flatMap(checkLines)),
     ...section('in short', inShort === undefined ? [] : [inShort]),

@@ -7,6 +7,7 @@ import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isOverlap, type Overlap } from '../checkers/hold-findings.ts';
 import { causeOf, type DiagnosedOverlap, hasHolders, isDiagnosed, wasKeyLostByFault } from './cause.ts';
+import { attemptedAt } from './disturbances.ts';
 import type { Facts } from './facts.ts';
 import { keyNowhere } from './holder.ts';
 
@@ -65,5 +66,3 @@ const haveServersChanged = (from: Nanos, to: Nanos, facts: Facts): boolean =>
 
 /** Whether a fault of the holder, its links or the servers acted between the start of its attempt and `to`. */
 const wasDelayed = (hold: Hold, to: Nanos, facts: Facts): boolean => facts.faultsAround(hold.contender, attemptedAt(hold), to).length > 0;
-
-const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos => grant?.start ?? keylessSince ?? enterAt;

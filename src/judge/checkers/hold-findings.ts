@@ -33,6 +33,13 @@ export interface LossFinding extends Finding {
   readonly loss: Loss;
 }
 
+/** A stall that lasted until the test gave up. */
+export interface StallFinding extends Finding {
+  readonly lasts?: boolean;
+}
+
+export const isLasting = ({ lasts }: StallFinding): boolean => lasts === true;
+
 export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overlap' in finding;
 
 /** `before`: the results of earlier checks. */

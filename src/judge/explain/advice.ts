@@ -1,14 +1,16 @@
 /** Says what to change in a lock that broke no duty, if a missing precaution or a certain cause shows it. A breach has its own advice. */
 
 import type { PrecautionName } from '../../model/duty.ts';
-import type { CheckResult, RunResult } from '../../model/verdict.ts';
+import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { precautionBehind } from '../cause/precaution.ts';
+import { provesBug } from '../cause/proved-bug.ts';
 import { OWN_IDENTITY } from '../duties/proof.ts';
+import { violationInWords } from '../verdict/expectation-in-words.ts';
 import { leadingMistake } from '../verdict/leading-mistake.ts';
 
-export type Remedy = Pick<RunResult, 'precaution' | 'advice'>;
+export type Remedy = Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'>;
 
 const STOP_THE_WORK = 'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
 
@@ -48,11 +50,23 @@ const checkAdvice = (name: string, checks: readonly CheckResult[]): string | und
     : 'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
 };
 
-export const remedyOf = (
-  { mistakes = [], checks }: Pick<RunResult, 'mistakes' | 'checks'>,
-  overlap: DiagnosedOverlap | undefined,
-  facts: Facts,
-): Remedy => {
+type Judged = Pick<RunResult, 'asExpected' | 'accepted' | 'mistakes' | 'checks'>;
+
+/** The findings that are charged to the lock. A failure that the scenario is there to show has none. */
+const chargesOf = ({ asExpected, accepted, mistakes = [], checks }: Judged): Finding[] => {
+  if (asExpected && accepted === undefined) return [];
+  return checks
+    .flatMap((check) => (check.name === 'thresholds' ? [] : check.findings))
+    .filter((finding) => finding.counts && mistakes.includes(violationInWords(finding)));
+};
+
+export const remedyOf = (judged: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
+  const remedy = adviceOn(judged, overlap, facts);
+  const charges = chargesOf(judged);
+  return remedy.precaution || charges.length === 0 || provesBug(charges, facts) ? remedy : { causeUnknown: true };
+};
+
+const adviceOn = ({ mistakes = [], checks }: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
   const mistake = leadingMistake(mistakes);
   if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
   const explained = overlap && mistake === `${overlap.check}:${overlap.class}` ? overlap : undefined;

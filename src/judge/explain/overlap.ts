@@ -4,7 +4,7 @@ import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { duration, span } from '../../model/phrases.ts';
+import { duration, list, span } from '../../model/phrases.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isUngranted } from '../cause/breach.ts';
@@ -16,6 +16,7 @@ import {
   type Holders,
   hasHolders,
 } from '../cause/cause.ts';
+import { disturbancesBefore } from '../cause/disturbances.ts';
 import type { KeyTheft } from '../cause/facts.ts';
 import type { Holder } from '../cause/holder.ts';
 import { removalsOf } from '../cause/removals.ts';
@@ -58,6 +59,16 @@ export const describeBreachedOverlap = (finding: DiagnosedOverlap, breach: Findi
   return (breach.breach && isUngranted(breach.breach)) || breach.contenders.at(-1) !== inside.contender
     ? [breach.text, `So ${inside.contender} and ${entering.contender} were both inside ${at}.`]
     : [breach.text, `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`];
+};
+
+/** For an overlap whose cause is unknown: what was seen, and the faults that keep it from proving a bug. */
+export const describeUnexplainedOverlap = (finding: DiagnosedOverlap, narrator: Narrator): string[] => {
+  const { inside, entering } = finding.overlap;
+  const faults = new Set(disturbancesBefore(finding, narrator.facts).map(({ words }) => `"${words}"`));
+  return [
+    `${entering.contender} entered ${entering.key} ${narrator.at(entering.enterAt)}, while ${inside.contender} was still inside.`,
+    ...(faults.size > 0 ? [`${list([...faults])} can have ended the first lock, so this overlap does not prove a bug.`] : []),
+  ];
 };
 
 const describeEarlierGrant = ({ kind, earlier }: CauseWithGrants & Holders, narrator: Narrator): string => {

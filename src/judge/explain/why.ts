@@ -2,14 +2,14 @@
 
 import { hasOneHolder } from '../../model/contract.ts';
 import type { CheckName } from '../../model/expectation.ts';
-import type { CheckResult, Finding } from '../../model/verdict.ts';
+import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { breachBehind } from '../cause/breach.ts';
 import type { DiagnosedOverlap } from '../cause/cause.ts';
 import { isLoss } from '../checkers/hold-findings.ts';
 import type { Judgement } from '../verdict/judge.ts';
 import { describeLostLock } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
-import { describeBreachedOverlap, describeOverlap, summariseOverlap } from './overlap.ts';
+import { describeBreachedOverlap, describeOverlap, describeUnexplainedOverlap, summariseOverlap } from './overlap.ts';
 import { describePass } from './pass.ts';
 import type { PassFacts } from './pass-facts.ts';
 import { describeTestData } from './test-data.ts';
@@ -23,7 +23,7 @@ export interface Explanation {
   readonly inShort?: string;
 }
 
-type JudgedChecks = Judgement & { readonly checks: readonly CheckResult[] };
+type JudgedChecks = Judgement & Pick<RunResult, 'checks' | 'causeUnknown'>;
 
 const findingsOf = (checks: readonly CheckResult[], name: CheckName): readonly Finding[] =>
   checks.find((check) => check.name === name)?.findings ?? [];
@@ -39,6 +39,7 @@ export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, 
   const breaches = breachesOf(checks);
   const behind = breachBehind(overlap, breaches);
   const byBreach = behind && describeBreachedOverlap(overlap, behind, narrator);
+  const account = judged.causeUnknown ? describeUnexplainedOverlap(overlap, narrator) : byBreach;
   const others = breaches.filter((breach) => breach !== behind).map(({ text }) => text);
   // A broken duty is the cause of whatever else went wrong.
   const worse = behind ? [] : others.length > 0 ? others : worseThan(overlap, judged);
@@ -49,12 +50,12 @@ export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, 
     outcome: [
       // Where two holders may be right, the finding says why these were not.
       ...(worse.length > 0 || !hasOneHolder(narrator.facts.run.contract) ? [...worse, overlap.text] : []),
-      ...(byBreach ?? describeOverlap(overlap, narrator)),
+      ...(account ?? describeOverlap(overlap, narrator)),
       ...data.filter((sentence) => !worse.includes(sentence)),
       ...(behind ? others : []),
       ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) => (counts ? `A limit was missed: ${text}` : [])),
     ],
-    inShort: worst ?? [...(byBreach ?? summariseOverlap(overlap, narrator)), ...data].join(' '),
+    inShort: worst ?? [...(account ?? summariseOverlap(overlap, narrator)), ...data].join(' '),
   };
 };
 

@@ -31,6 +31,7 @@ export const judgedOutcome = (judged: Judged) =>
     ...(judged.inShort !== undefined && { inShort: judged.inShort }),
     ...(judged.mistakes && { mistakes: judged.mistakes }),
     ...(judged.precaution && { precaution: judged.precaution }),
+    ...(judged.causeUnknown && { causeUnknown: judged.causeUnknown }),
     ...(judged.advice !== undefined && { advice: judged.advice }),
     doubts: judged.doubts,
   }) satisfies Partial<RunResult>;

@@ -8,6 +8,7 @@ import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import type { CheckResult, CheckVerdict, Finding } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
+import type { StallFinding } from '../hold-findings.ts';
 import { BlockingKeys } from './blocking-keys.ts';
 import { GrantTimes } from './grant-times.ts';
 import { HangingAttempts, PENDING_TTLS } from './hanging-attempts.ts';
@@ -33,7 +34,7 @@ export class Liveness implements Checker {
   readonly #times: GrantTimes;
   readonly #lostPermits: LostPermits;
   readonly #inUse = new LeasedTime();
-  readonly #findings = new FirstFindings();
+  readonly #findings = new FirstFindings<StallFinding>();
   /** Lines of the steps that were missed since the last grant. A failed recovery explains them. */
   #missedSteps: number[] = [];
   readonly #deaths: EventOf<'death'>[] = [];
@@ -108,6 +109,7 @@ export class Liveness implements Checker {
       contenders: [],
       lines: [...this.#missedSteps, line],
       counts: why === undefined,
+      lasts: seen === 0,
       ...(why !== undefined && { why }),
     });
     if (why !== undefined && why === this.#blockingKeys.excuseAt(at)) this.#excused = finding;

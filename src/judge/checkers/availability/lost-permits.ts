@@ -4,8 +4,8 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { plural, span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
-import type { Finding } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
+import type { StallFinding } from '../hold-findings.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 import { PolledRefusals } from './polled-refusals.ts';
 
@@ -21,7 +21,7 @@ export class LostPermits {
   /** The latest attempt that failed although a permit was free. */
   #refusal: { readonly key: string; readonly at: Nanos; readonly line: number } | undefined;
   /** Undefined if no permit was lost, or the run does not show it. Then the missed step leaves it inconclusive. */
-  finding: Finding | undefined;
+  finding: StallFinding | undefined;
 
   constructor(run: RunState, blockingKeys: BlockingKeys) {
     this.#run = run;
@@ -67,6 +67,7 @@ export class LostPermits {
       to: at,
       lines: [start.line, refusal.line, line],
       counts: true,
+      lasts: true,
     };
   }
 }

@@ -9,6 +9,7 @@ import { list, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import { type Handlers, inOrder } from '../checker.ts';
+import type { StallFinding } from '../hold-findings.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 import { DeadWaiters } from './dead-waiters.ts';
 import type { SilentServers } from './silent-servers.ts';
@@ -39,6 +40,8 @@ interface EndedStandstill {
   readonly details: string;
   /** Why it does not count: servers without a fault were not heard. */
   readonly silence: string | undefined;
+  /** No grant ended it. */
+  readonly lasts: boolean;
 }
 
 export interface StandstillSummary {
@@ -139,7 +142,7 @@ export class Standstills {
     return periods ? periods.startOf(periods.numberAt(leaseEnd) + 2) : leaseEnd;
   }
 
-  #end(key: string): void {
+  #end(key: string, lasts = false): void {
     const standstill = this.#current.get(key);
     if (!standstill) return;
     this.#current.delete(key);
@@ -166,16 +169,17 @@ export class Standstills {
         lines,
         details: `${queueEntries}${missedSteps}`,
         silence,
+        lasts,
       });
   }
 
   /** Call it after the last line. */
   conclude(): StandstillSummary {
-    for (const key of [...this.#current.keys()]) this.#end(key);
+    for (const key of [...this.#current.keys()]) this.#end(key, true);
     const unused = this.#unusedPrimary.conclude();
     // It explains the standstills of that time.
     const otherStandstills = this.#ended.filter(({ to }) => !unused?.from || to < unused.from);
-    const findings = otherStandstills.map(({ details, silence, ...standstill }): Finding => {
+    const findings = otherStandstills.map(({ details, silence, ...standstill }): StallFinding => {
       const { key, from, to, contenders } = standstill;
       const text = `Nobody was granted ${key} for ${span(from, to)}, though ${list(contenders)} wanted it and ${SERVERS_NEEDED[this.#run.servers.needs]}.${details}`;
       return { check: 'liveness', text, ...standstill, counts: !silence, ...(silence && { why: silence }) };
