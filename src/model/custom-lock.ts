@@ -119,6 +119,20 @@ export interface OpenServer {
   readonly endpoint: Endpoint;
 }
 
+/** The variables of `--env` that may have placeholders, and the files that others name. */
+export interface Templates {
+  readonly variables: Readonly<Record<string, string>>;
+  readonly files: Readonly<Record<string, { readonly name: string; readonly text: string; readonly mode: number }>>;
+}
+
+/** What one copy needs to fill in its placeholders, beside the addresses of its servers. */
+export interface CopyAssignment extends Templates {
+  /** Its folder and its free ports, by the names of their placeholders. */
+  readonly values: Readonly<Record<string, string>>;
+  /** Where its filled-in files go. */
+  readonly fileFolder: string;
+}
+
 /** Everything that a contender needs to connect to a custom lock. */
 export interface CustomLockAssignment {
   readonly source: Source;
@@ -129,6 +143,7 @@ export interface CustomLockAssignment {
   readonly traits?: LockTraits;
   /** The program's whole environment, except for the variables of the contender. */
   readonly environment: Readonly<Record<string, string>>;
+  readonly copy: CopyAssignment;
   /** The file in REDLOCK_CHAOS_EVENTS. */
   readonly workLog: string;
   /** How many servers must have its key. */

@@ -79,7 +79,7 @@ const selectFirst = async (command: readonly string[], context: CommandContext):
   const { scenario } = planStory(storyOf(drawSchedule(ground, seed, 0), ground), { lock, topology: ground.topology }, seed);
   const overrides = { lockOptions: lockOption };
   const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
-  return { cells, skipped: [], maySkip: () => true, infra, usersServers: usersServersIn(flags), composeFile };
+  return { cells, skipped: [], maySkip: () => true, infra, usersServers: usersServersIn(flags, lock.customLock?.source), composeFile };
 };
 
 const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<number> => {

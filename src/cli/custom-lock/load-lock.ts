@@ -6,7 +6,7 @@ import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../model/topology.ts';
+import { ARRANGEMENTS, KEY_STORING_ROLES, TOPOLOGY_KINDS, type TopologyKind } from '../../model/topology.ts';
 import { externalTopology } from '../../run/planning/choose-story.ts';
 import { customLockDefinition } from '../../run/planning/custom-lock-definition.ts';
 import { describeModule } from '../../run/preflight/describe-module.ts';
@@ -14,10 +14,12 @@ import { measureOpaqueLock } from '../../run/preflight/measure-lease.ts';
 import { observeOnUsedServers } from '../../run/preflight/on-used-servers.ts';
 import { modeFor } from '../../run/testbed/deployment.ts';
 import { environmentOfPrograms } from '../../run/testbed/environment.ts';
+import { nearMisses } from '../../run/testbed/placeholder-checks.ts';
 import type { TestbedPool } from '../../run/testbed/testbed-pool.ts';
-import { externalServersOf, type UsersServers } from '../../run/testbed/users-servers.ts';
+import { externalServersOf, serverNamesOf, type UsersServers } from '../../run/testbed/users-servers.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { lookForProgram } from '../../servers/runtime/programs.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
@@ -78,16 +80,19 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   const { pool, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
-  const named = usersServersIn(flags);
+  const named = usersServersIn(flags, source);
   if (anyServerOption(flags)) return loadOnOpaqueServer(source, flags, named, context);
   const externalServers = externalServersOf(named).length;
   const possible = externalServers > 0 ? [externalTopology(externalServers)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possible, flags.on);
+  const compose = readComposeFile(flags.composeFile ?? composePath());
+  const { nodes } = planCluster(compose, { topologies: [on], apart: [] });
+  const serverNames = nodes.flatMap(({ name, role }) => (KEY_STORING_ROLES.includes(role) ? [name] : []));
+  for (const warning of nearMisses({ source, on, environment }, serverNames)) say(warning);
   doing(`preflight without faults on ${ARRANGEMENTS[on].words}`);
   // The preflight never uses external servers: the lock might change other keys on them.
   const mode = await modeFor(infra, { say, signal, publishAddress, composeFile: flags.composeFile });
   const deployment = { mode, publishAddress };
-  const compose = readComposeFile(flags.composeFile ?? composePath());
   return customLockDefinition(
     await observeOnUsedServers(source, on, {
       compose,
@@ -111,6 +116,7 @@ const loadOnOpaqueServer = async (
   { scenarios, pool, say, doing, signal }: LoadContext,
 ): Promise<LockDefinition> => {
   const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
+  for (const warning of nearMisses({ source, on: 'other', environment }, serverNamesOf(usersServers))) say(warning);
   await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight, preparing its servers');
   const mode = await modeFor(infra, { say, signal, publishAddress, composeFile });

@@ -7,6 +7,8 @@ const optionsOf = (flags: Partial<RunFlags>, ...command: string[]) => serviceOpt
 it('takes a program for a service if it has a port or an option of one', () => {
   expect(optionsOf({}, 'shop')).toBeUndefined();
   expect(optionsOf({ env: { PORT: '{listen}' } }, 'shop')).toEqual({});
+  expect(optionsOf({}, 'sh', '-c', 'curl {work}/backup')).toEqual({});
+  expect(optionsOf({}, 'worker', '{listen2}', '{folder}')).toBeUndefined();
   expect(optionsOf({ key: 'order:*' }, 'shop')).toEqual({ key: 'order:*' });
 });
 

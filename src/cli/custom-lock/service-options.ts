@@ -1,6 +1,8 @@
 /** Reads what the command line says about a service. */
+import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN, SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
+import { checkFreePorts } from '../../run/testbed/placeholder-checks.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
@@ -12,24 +14,23 @@ export const wordsOfService = (options: ServiceOptions): string[] =>
 export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): ServiceOptions | undefined => {
   const { load, key, env = {} } = flags;
   const named = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
-  const listens = [...command, ...Object.values(env)].some((text) => text.includes(LISTEN));
+  const source = { kind: 'program', command, service: Object.fromEntries(named.map((name) => [name, flags[name]])) } as const;
+  const templates = templatesOf(env, anyServerOption(flags) !== undefined);
+  const hasServicePlaceholder = namesIn(textsOf(source, templates)).some((name) => name === 'listen' || name === 'work');
   const [first] = named;
   if (command.length === 0 && first !== undefined)
     throw new UsageError(`--${first} is for a service`, {
       hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
     });
-  if (command.length === 0 || (first === undefined && !listens)) return undefined;
+  if (command.length === 0 || (first === undefined && !hasServicePlaceholder)) return undefined;
   const serverOption = anyServerOption(flags);
   if (serverOption)
     throw new UsageError(`a service cannot be tested as it is on the servers of ${flagOf(serverOption)}`, {
       hint: 'Choose its servers with --on, or let it write its holds to REDLOCK_CHAOS_EVENTS.',
     });
   if (load?.trim() === '') throw new UsageError('--load: it names no command');
-  if (load?.includes(LISTEN) && !listens)
-    throw new UsageError(`--load uses ${LISTEN}, and the service does not get that port`, {
-      hint: `Pass it as an argument (--port ${LISTEN}), or as a variable (--env PORT=${LISTEN}).`,
-    });
+  checkFreePorts(source, templates);
   if (key !== undefined && (key === '' || key.split('*').length > 2))
     throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, { hint: "Such as --key 'order:*'." });
-  return Object.fromEntries(named.map((name) => [name, flags[name]]));
+  return source.service;
 };

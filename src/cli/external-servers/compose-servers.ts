@@ -4,7 +4,7 @@ import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { list } from '../../model/phrases.ts';
-import { serversNamedIn } from '../../run/testbed/linked-variables.ts';
+import { serversNamedIn } from '../../run/testbed/placeholder-checks.ts';
 import type { UsersServers } from '../../run/testbed/users-servers.ts';
 import { checkServerNames } from '../../servers/kinds/other/server-name.ts';
 import { fetchStackImages } from '../../servers/runtime/docker/stack-images.ts';
@@ -12,12 +12,12 @@ import type { Project } from '../../servers/runtime/stack/project.ts';
 import { chooseStack, portOf, type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
 
 /** The only service of a file need not be named. @throws UsageError */
-export const stackFor = (project: Project, variables: Readonly<Record<string, string>>): Stack => {
+export const stackFor = (project: Project, placeholders: readonly string[]): Stack => {
   const services = Object.keys(project.services);
   const option = `--stack ${project.file}`;
   if (services.length === 0)
     throw new UsageError(`${option}: it has no services`, { hint: 'If they have profiles, set COMPOSE_PROFILES.' });
-  const servers = services.length === 1 ? services : serversNamedIn(variables, services);
+  const servers = services.length === 1 ? services : serversNamedIn(placeholders, services);
   if (servers.length === 0)
     throw new UsageError(`${option}: --env names none of its services, so the lock has no server`, {
       hint: `Write the service in the place of its address, as in --env 'URL=tcp://{service}'. There are ${list(services.map((name) => `{${name}}`))}.`,

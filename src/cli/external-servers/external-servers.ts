@@ -2,11 +2,13 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
 import { newProject } from '../../run/testbed/choose-mode.ts';
-import { checkVariables } from '../../run/testbed/linked-variables.ts';
+import { checkNamesServer } from '../../run/testbed/placeholder-checks.ts';
 import { serverNamesOf, type UsersServers } from '../../run/testbed/users-servers.ts';
 import { acceptsConnections } from '../../servers/kinds/other/knock.ts';
 import { readRunningServers } from '../../servers/kinds/other/running-server.ts';
@@ -27,7 +29,7 @@ const VARIABLE = 'REDLOCK_CHAOS_NODES';
 type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
 /** The servers that the user named, if any. @throws UsageError if they cannot be used, or an option is missing */
-export const usersServersIn = (flags: ServerFlags): UsersServers | undefined => {
+export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
   const { infra, nodes, server, servers, yes, env = {}, lock = [], setup } = flags;
   if (setup !== undefined && !server?.some(isServerCommand))
     throw new UsageError('--setup prepares servers that a command starts, and there is no such command', {
@@ -38,12 +40,13 @@ export const usersServersIn = (flags: ServerFlags): UsersServers | undefined => 
     throw new UsageError(`${flagOf(one)} and ${flagOf(another)} both name the servers`, {
       hint: 'Use --own-redis for Redis, --server for others, or --stack for a compose file.',
     });
+  const placeholders = (): string[] => namesIn(textsOf(source, templatesOf(env, true)));
   const usersServers: UsersServers | undefined = servers
-    ? { kind: 'compose', ...stackFor(readProject(servers), env) }
+    ? { kind: 'compose', ...stackFor(readProject(servers), placeholders()) }
     : server && readServerOption(server, infra, yes === true, setup);
   if (usersServers) {
     // A module gets the addresses as arguments.
-    if (lock.length === 0) checkVariables(env, serverNamesOf(usersServers));
+    if (lock.length === 0) checkNamesServer(placeholders(), serverNamesOf(usersServers));
     return usersServers;
   }
   if (infra !== 'external') {

@@ -2,8 +2,8 @@
 
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { namesIn } from '../../locks/custom/placeholders.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { LISTEN } from '../../model/service.ts';
 import { millis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { shellWords } from '../../report/text/shell-words.ts';
@@ -23,7 +23,7 @@ export const handBack = async (find: Find, { runner, flags, progress, clock }: H
   runner.keep(result);
   const file = unusedFile(name);
   const command = shellWords(['npx', 'redlock-chaos', 'run', `./${file}`, ...optionsFor(lock, flags)]);
-  const blanks = topology === 'other' ? Object.keys(flags.env ?? {}) : [];
+  const blanks = Object.entries(flags.env ?? {}).flatMap((variable) => (isBlank(variable, topology) ? [variable[0]] : []));
   const scenario = { name, sentence: cause.sentence, story: result.outcome.join('\n'), stories: { [topology]: story } };
   writeIn(
     '.',
@@ -50,6 +50,13 @@ const unusedFile = (name: string): string => {
   }
 };
 
+/** A value with nothing but placeholders is no secret. */
+const isShown = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
+
+/** A variable that is passed by its name alone is not filled in, so the user must type this value again. */
+const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
+  on === 'other' || (!isShown(value) && process.env[name] !== value && (value.startsWith('@') || namesIn([value]).length > 0));
+
 /** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
 const optionsFor = (
   { name, customLock }: LockDefinition,
@@ -65,7 +72,7 @@ const optionsFor = (
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [
       '--env',
-      on === 'other' ? `${variable}=…` : value === LISTEN ? `${variable}=${value}` : variable,
+      isBlank([variable, value], on) ? `${variable}=…` : isShown(value) ? `${variable}=${value}` : variable,
     ]),
     ...(source.kind === 'program' ? wordsOfService(source.service ?? {}) : []),
     ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),

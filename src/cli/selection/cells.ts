@@ -34,10 +34,10 @@ export const cellsOf = async (
   if (!flags.scenario && !hasCustomLock)
     throw new UsageError('nothing to run', { hint: 'Name a scenario (--scenario failover, or all) or a run (--replay FOLDER).' });
   const { scenarios, named, wrongNames } = await chooseScenarios({ ...flags, hasCustomLock }, catalogue);
-  const usersServers = usersServersIn(flags);
   for (const name of Object.keys(flags.accept ?? {})) findByName('scenario', name, [...catalogue, ...scenarios]);
   const customLocks: LockDefinition[] = [];
   for (const preflight of preflights) customLocks.push(await preflight(scenarios));
+  const usersServers = usersServersIn(flags, customLocks[0]?.customLock?.source);
   const selfDriven = customLocks.find(({ customLock }) => isSelfDriven(customLock?.traits));
   if (flags.work !== undefined && selfDriven)
     throw new UsageError(`--work has no effect on ${selfDriven.name}, which does its own work`, { hint: 'Leave out --work.' });

@@ -68,7 +68,7 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const lock = customLock ? customLockDefinition(customLock) : name;
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
   const modules = customLock?.source.kind === 'module' ? [customLock.source.file] : [];
-  const usersServers = usersServersIn({ ...flags, infra, lock: modules });
+  const usersServers = usersServersIn({ ...flags, infra, lock: modules }, customLock?.source);
   const requestedOverrides = overridesOf(flags, usersServers);
   const overrides = { ...requestedOverrides, reference, lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions } };
   const plan = planRun(scenario, lock, overrides, seedOf(seed, 1, trialsOf(flags)));

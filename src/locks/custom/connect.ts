@@ -2,7 +2,7 @@
 
 import { dirname, join } from 'node:path';
 import { hasOneHolder, MUTEX } from '../../model/contract.ts';
-import { type CustomLock, type CustomLockAssignment, hasLease, leaseToRequest } from '../../model/custom-lock.ts';
+import { type CustomLockAssignment, hasLease, leaseToRequest } from '../../model/custom-lock.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
@@ -12,7 +12,6 @@ import { serviceOutputOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { nanos } from '../../model/time.ts';
 import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../../model/topology.ts';
-import { writeClientFiles } from '../../servers/client-files.ts';
 import type { ClientAddresses, ClientSupport } from '../../servers/kind.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -23,6 +22,7 @@ import { commandWithHosts, type Hosts, openHostNames, resolveInThisProcess } fro
 import { KeyLookup } from './key-lookup.ts';
 import { ModuleDriver } from './module-driver.ts';
 import { OtherHolders } from './other-holders.ts';
+import { fillPlaceholders } from './placeholders.ts';
 import { ProgramDriver } from './program-driver.ts';
 import { ServiceProcess } from './service-process.ts';
 
@@ -76,12 +76,8 @@ type Connection = Pick<CustomLockOptions, 'lookup' | 'refusals' | 'key' | 'ttl' 
   readonly driver: LockDriver;
 };
 
-const connect = async (
-  contender: ContenderContext,
-  { source, on, lockName, traits, environment, workLog, quorum, servers }: CustomLockAssignment,
-  clock: Clock,
-  open: Open,
-): Promise<Connection> => {
+const connect = async (contender: ContenderContext, lock: CustomLockAssignment, clock: Clock, open: Open): Promise<Connection> => {
+  const { source, on, traits, quorum, servers } = lock;
   const clients = clientsFor(on);
   const addresses = await clients.addresses(contender.servers, open);
   // On an unknown protocol, only the programs report who holds the lock.
@@ -102,13 +98,10 @@ const connect = async (
   const driverContext = {
     hosts,
     addresses,
-    environment,
-    lockName,
     word: traits?.word,
-    workLog,
     ttl: traits ? leaseToRequest(traits, ttl) : ttl,
   };
-  const start = (): Promise<LockDriver> => startDriver(source, contender, driverContext);
+  const start = (): Promise<LockDriver> => startDriver(lock, contender, driverContext);
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
   const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
@@ -141,33 +134,34 @@ const clientsFor = (on: TopologyKind): ClientSupport => {
 const NO_WORD = '';
 
 /** Starts a program with work of its own. */
-export const startWork = (
-  contender: ContenderContext,
-  { source, on, lockName, environment, workLog }: CustomLockAssignment,
-): Promise<Work> =>
+export const startWork = (contender: ContenderContext, lock: CustomLockAssignment): Promise<Work> =>
   openTogether(async (open, close) => {
-    const addresses = await clientsFor(on).addresses(contender.servers, open);
+    const addresses = await clientsFor(lock.on).addresses(contender.servers, open);
     const { ttl } = contender.workload;
-    const program = open(await startDriver(source, contender, { addresses, environment, lockName, word: NO_WORD, workLog, ttl }));
+    const program = open(await startDriver(lock, contender, { addresses, word: NO_WORD, ttl }));
     return { ended: program.asker(1).acquire(), [Symbol.asyncDispose]: close };
   });
 
 /** Starts a copy of a service. */
 export const startService = (
   { name, history, logs = dirname(history), servers, workload }: ContenderContext & { readonly logs?: string },
-  { source, on, traits, ...context }: CustomLockAssignment,
+  lock: CustomLockAssignment,
 ): Promise<{ readonly service: ServiceProcess } & AsyncDisposable> =>
   openTogether(async (open, close) => {
+    const { source, on, traits, copy } = lock;
     if (source.kind !== 'program') throw new Error('a module is no service');
     const addresses = await clientsFor(on).addresses(servers, open);
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
-    const environment = {
-      ...context.environment,
-      ...writeClientFiles(addresses, dirname(history), name),
-      ...variablesOf({ name, workload }, { ...context, addresses, ttl }),
-    };
-    const output = join(logs, serviceOutputOf(name));
-    const service = open(await ServiceProcess.start({ command: source.command, load: source.service?.load, environment, output }));
+    const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
+    const service = open(
+      new ServiceProcess({
+        command: source.command.map(fill),
+        load: source.service?.load && fill(source.service.load),
+        port: copy.values['listen'],
+        environment: { ...environment, ...variablesOf({ name, workload }, lock, { addresses, ttl }) },
+        output: join(logs, serviceOutputOf(name)),
+      }),
+    );
     return { service, [Symbol.asyncDispose]: close };
   });
 
@@ -214,18 +208,16 @@ const acquireOnce = async (driver: AskerDriver, name: string): Promise<boolean> 
 interface DriverContext {
   readonly addresses: ClientAddresses;
   readonly hosts?: Hosts;
-  readonly environment: Readonly<Record<string, string>>;
-  readonly lockName: string;
   /** The program's word for its lock. */
   readonly word: string | undefined;
-  readonly workLog: string;
   /** The lease to ask for. */
   readonly ttl: Millis;
 }
 
 const variablesOf = (
   { name, workload }: Pick<ContenderContext, 'name' | 'workload'>,
-  { addresses, lockName, ttl, workLog }: Omit<DriverContext, 'word'>,
+  { lockName, workLog }: CustomLockAssignment,
+  { addresses, ttl }: Omit<DriverContext, 'word'>,
 ): Record<string, string> => {
   const { permits, oncePer } = workload.contract ?? MUTEX;
   const { shared, timer = 0 } = workload.roles?.[name] ?? {};
@@ -241,12 +233,13 @@ const variablesOf = (
   };
 };
 
-const startDriver = async (source: CustomLock['source'], contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
+const startDriver = async (lock: CustomLockAssignment, contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
   const { name, workload } = contender;
   const { permits, readWrite, oncePer, reentrant } = workload.contract ?? MUTEX;
   const role = workload.roles?.[name] ?? {};
-  const { addresses, lockName, word, ttl, hosts = new Map() } = context;
-  const environment = { ...context.environment, ...writeClientFiles(addresses, dirname(contender.history), name) };
+  const { source, lockName } = lock;
+  const { addresses, word, ttl, hosts = new Map() } = context;
+  const { environment, fill } = fillPlaceholders(lock, { servers: contender.servers, addresses });
   const isPreflight = word === undefined;
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
@@ -259,8 +252,8 @@ const startDriver = async (source: CustomLock['source'], contender: ContenderCon
     });
   }
   return new ProgramDriver({
-    command: commandWithHosts(hosts, source.command),
-    environment: { ...environment, ...variablesOf(contender, context), ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }) },
+    command: commandWithHosts(hosts, source.command.map(fill)),
+    environment: { ...environment, ...variablesOf(contender, lock, context), ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }) },
     word,
     lockName,
     hasNoReaders: !isPreflight && !readWrite,

@@ -2,43 +2,27 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { pause } from '../../model/deadline.ts';
 import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from './driver.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
-/** Below the ports that the system hands out, so that no connection takes the port before the service has started. */
-const [FIRST_PORT, PORTS] = [20_000, 12_000];
 const QUOTED_BYTES = 2_000;
 
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
   readonly load: string | undefined;
+  /** The value of `{listen}`, if it has one. */
+  readonly port: string | undefined;
   readonly environment: Readonly<Record<string, string>>;
   /** The service writes to this file itself. Lines in a pipe would stay unread while its contender is stopped. */
   readonly output: string;
 }
 
-const isFree = async (port: number): Promise<boolean> => {
-  const server = createServer().listen(port);
-  const isBound = await once(server, 'listening').then(Boolean, () => false);
-  await new Promise((closed) => server.close(closed));
-  return isBound;
-};
-
-/** Copies that start together begin their search at different ports. */
-const freePort = async (): Promise<number> => {
-  for (let tried = 0; tried < PORTS; tried += 1) {
-    const port = FIRST_PORT + ((process.pid + tried * 101) % PORTS);
-    if (await isFree(port)) return port;
-  }
-  throw new Error(`no port is free for ${LISTEN}`);
-};
-
-const accepts = async (port: number, host: string): Promise<boolean> => {
-  const socket = connect(port, host);
+const accepts = async (port: string, host: string): Promise<boolean> => {
+  const socket = connect(Number(port), host);
   const isConnected = await once(socket, 'connect').then(Boolean, () => false);
   socket.destroy();
   return isConnected;
@@ -48,16 +32,14 @@ const lastLineIn = (text: string): string | undefined => text.trimEnd().split('\
 
 export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
-  readonly #port: number | undefined;
   readonly #output: number;
   readonly #child: ChildProcess;
   #load: ChildProcess | undefined;
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
 
-  private constructor(options: ServiceProcessOptions, port: number | undefined) {
+  constructor(options: ServiceProcessOptions) {
     this.#options = options;
-    this.#port = port;
     this.#output = openSync(options.output, 'a+');
     const [program = '', ...words] = options.command;
     // Standard input stays open: some services end with it.
@@ -69,16 +51,6 @@ export class ServiceProcess implements AsyncDisposable {
     this.ended.catch(() => {});
   }
 
-  static async start({ command, load, environment, output }: ServiceProcessOptions): Promise<ServiceProcess> {
-    const listens = [...command, ...Object.values(environment)].some((text) => text.includes(LISTEN));
-    // A replay does not have the variables of its run.
-    if (!listens && load?.includes(LISTEN)) throw new Error(`--load uses ${LISTEN}: pass its variable again, such as --env PORT=${LISTEN}`);
-    const port = listens ? await freePort() : undefined;
-    const filled = (text: string): string => text.replaceAll(LISTEN, String(port));
-    const variables = Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, filled(value)]));
-    return new ServiceProcess({ command: command.map(filled), load: load && filled(load), environment: variables, output }, port);
-  }
-
   #throwEnded(how: string): never {
     const tail = Buffer.alloc(QUOTED_BYTES);
     const length = readSync(this.#output, tail, 0, QUOTED_BYTES, Math.max(0, fstatSync(this.#output).size - QUOTED_BYTES));
@@ -88,8 +60,8 @@ export class ServiceProcess implements AsyncDisposable {
 
   /** Resolves when the service accepts connections on its port, or at once if it has none or gets no load. */
   async listening(signal: AbortSignal): Promise<void> {
-    const port = this.#port;
-    if (port === undefined || this.#options.load === undefined) return;
+    const { port, load } = this.#options;
+    if (port === undefined || load === undefined) return;
     const limit = AbortSignal.timeout(SERVICE_START_LIMIT);
     while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) {
       if (limit.aborted) this.#throwEnded(`it did not listen on ${LISTEN}, port ${port}, within ${SERVICE_START_LIMIT / 1_000} s`);

@@ -23,7 +23,6 @@ import type { RunPlan } from '../planning/plan-run.ts';
 import { openServiceRun } from '../service/service-run.ts';
 import { contenderEnvironment, type Deployment, withUsersServers } from '../testbed/deployment.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
-import { LinkedVariables, namesOnlyPorts } from '../testbed/linked-variables.ts';
 import { type Task, Testbed, type TestbedOptions } from '../testbed/testbed.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { beginLineOf } from './begin-line.ts';
@@ -133,10 +132,9 @@ export class Conductor implements Disposable {
     );
 
     progress.doing('contenders connecting');
-    using variables = plan.topology === 'other' ? new LinkedVariables(this.#options.environment, runtime.project) : undefined;
     const serviceOptions = { story, history: this.#history, contenders, tap: bed.tap, logs: this.#options.folder.logs, signal };
     using service = await openServiceRun(plan.lock.customLock, serviceOptions);
-    await bed.assign({ ...this.#taskOn(cluster), variables });
+    await bed.assign(this.#taskOn(cluster));
     const stage = await service?.stage();
     this.#options.onStarted();
     const [key = this.#lockName] = this.#keys;
@@ -224,9 +222,9 @@ export class Conductor implements Disposable {
       tap: {
         contenders,
         keys: { exact: this.#keys, name: this.#lockName, patterns: pattern === undefined ? [] : [pattern] },
-        onLocalhost: plan.topology === 'other' && namesOnlyPorts(environment, this.#history.begin.nodes),
         onFailure: (error) => this.#failure.abort(error),
       },
+      program: plan.lock.customLock && { ...plan.lock.customLock, environment },
       history: this.#history,
       origin,
       signal,

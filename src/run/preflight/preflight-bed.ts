@@ -22,11 +22,9 @@ import { newProject, openRuntime } from '../testbed/choose-mode.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { contenderEnvironment, type Deployment, keyPrefixOf, withUsersServers } from '../testbed/deployment.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
-import { LinkedVariables, namesOnlyPorts } from '../testbed/linked-variables.ts';
 import { LiveHistory } from '../testbed/live-history.ts';
 import { Testbed } from '../testbed/testbed.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
-import { serverNamesOf } from '../testbed/users-servers.ts';
 import { ServerInspector } from './server-inspector.ts';
 
 export interface PreflightOptions {
@@ -69,7 +67,6 @@ export class PreflightBed implements AsyncDisposable {
   readonly #history: LiveHistory;
   #testbed: Testbed | undefined;
   #inspector: ServerInspector | undefined;
-  #variables: LinkedVariables | undefined;
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
   #restartsPrograms = false;
@@ -151,11 +148,11 @@ export class PreflightBed implements AsyncDisposable {
       tap: {
         contenders: [FIRST_COPY, SECOND_COPY],
         keys: { exact: [lockName], patterns: ['*'] },
-        onLocalhost: on === 'other' && namesOnlyPorts(environment, serverNamesOf(deployment.usersServers)),
         onFailure: (error) => {
           this.#tapFailure = error;
         },
       },
+      program: { source, on, environment },
       history: this.#history,
       origin: this.#origin,
       signal,
@@ -168,7 +165,6 @@ export class PreflightBed implements AsyncDisposable {
     });
     this.#testbed = testbed;
     const { cluster } = testbed;
-    if (on === 'other') this.#variables = new LinkedVariables(environment, this.#runtime.project);
     await Promise.all(cluster.links.filter(({ to, ofContenders }) => ofContenders && this.blocked.has(to)).map((link) => link.disable()));
     this.#inspector = new ServerInspector(cluster, isConfined ? lockName : undefined);
     await this.#inspector.start();
@@ -187,7 +183,6 @@ export class PreflightBed implements AsyncDisposable {
       // A read-write lock shows itself when its first copy reads.
       workload: { ...workload, ...(contract && { contract }), roles: { [FIRST_COPY]: { shared: true } } },
       waiting: [SECOND_COPY],
-      variables: this.#variables,
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
       ...(isConfined && { serversFor: confinedServersFor }),
     });
@@ -327,7 +322,6 @@ export class PreflightBed implements AsyncDisposable {
     await this.#testbed?.[Symbol.asyncDispose]();
     await this.#runtime[Symbol.asyncDispose]();
     this.#history[Symbol.dispose]();
-    this.#variables?.[Symbol.dispose]();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

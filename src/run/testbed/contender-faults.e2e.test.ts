@@ -68,7 +68,7 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
           waiting: [],
           servers: cluster.serversFor(name),
           ledger: cluster.ledger,
-          ...(customLock && { customLock }),
+          ...(customLock && { customLock: { ...customLock, copy: { variables: {}, files: {}, values: {}, fileFolder: folder } } }),
         }),
         signal,
       );

@@ -40,7 +40,7 @@ export const assignCustomLock = (
   { source, on, traits }: Omit<CustomLock, 'traits'> & { readonly traits?: LockTraits },
   cluster: Cluster,
   { environment, workLog, lockName: name }: ProgramContext,
-): CustomLockAssignment => {
+): Omit<CustomLockAssignment, 'copy'> => {
   const lockName = clientsOf(on)?.keyName?.(name) ?? name;
   const servers = openServers(cluster);
   const quorum = grantsNeeded({ topology: on, nodes: servers.map(({ name }) => name) });

@@ -1,5 +1,6 @@
 /** Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on a test bed. */
 import type { Assignment } from '../../locks/contender/protocol.ts';
+import type { CopyAssignment, CustomLockAssignment } from '../../model/custom-lock.ts';
 import type { Origin } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -9,7 +10,7 @@ import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
-import type { LinkedVariables } from './linked-variables.ts';
+import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 
 export interface TestbedOptions
@@ -20,7 +21,9 @@ export interface TestbedOptions
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
   /** `contenders` lists every contender of the run, started or not. */
-  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onLocalhost' | 'onFailure'>;
+  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onFailure'>;
+  /** Absent for a built-in lock. */
+  readonly program?: UsersProgram | undefined;
   readonly history: LiveHistory;
   /** The origin of the history's clock. */
   readonly origin: Origin;
@@ -30,13 +33,12 @@ export interface TestbedOptions
 }
 
 /** The lock that contenders compete for, and their workload. */
-export interface Task extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload' | 'customLock'> {
+export interface Task extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
+  readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
   /** Contenders that make no attempt until their gate opens. */
   readonly waiting: readonly string[];
   /** Replaces the addresses that a contender gets. Default: its own links. The tap is put in front of them. */
   readonly serversFor?: (contender: string) => LockServers;
-  /** Variables of a custom lock with the addresses of a contender's links. */
-  readonly variables?: Pick<LinkedVariables, 'of'> | undefined;
 }
 
 export class Testbed implements AsyncDisposable {
@@ -44,8 +46,10 @@ export class Testbed implements AsyncDisposable {
   readonly contenders: Contenders;
   readonly tap: Tap;
   readonly #options: TestbedOptions;
+  readonly #resources: CopyResources | undefined;
 
-  private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster, tap: Tap) {
+  private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster, tap: Tap, resources: CopyResources | undefined) {
+    this.#resources = resources;
     this.tap = tap;
     this.#options = options;
     this.contenders = contenders;
@@ -54,33 +58,43 @@ export class Testbed implements AsyncDisposable {
 
   /** Starts servers and contenders at the same time. @throws InfrastructureError naming a server that did not start */
   static async open(options: TestbedOptions): Promise<Testbed> {
-    const { runtime, servers, history, origin, signal, doing } = options;
+    const { runtime, servers, history, origin, signal, doing, program } = options;
     const { writer, clock, watch } = history;
+    const resources = program && new CopyResources(program, runtime.project);
     const contenders = new Contenders({ ...options, project: runtime.project, writer, clock, onWrite: () => watch.look() });
     let cluster: Cluster | undefined;
     try {
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
       cluster = await startCluster({ runtime, plan: servers, signal, doing });
-      const tap = await openTap(cluster, servers, { ...options.tap, history: history.file, origin, onWrite: () => watch.look() });
-      return new Testbed(options, contenders, cluster, tap);
+      const tap = await openTap(cluster, servers, {
+        ...options.tap,
+        onLocalhost: resources?.needsLocalhost,
+        history: history.file,
+        origin,
+        onWrite: () => watch.look(),
+      });
+      return new Testbed(options, contenders, cluster, tap, resources);
     } catch (cause) {
       await contenders[Symbol.asyncDispose]();
       await cluster?.[Symbol.asyncDispose]();
+      resources?.[Symbol.dispose]();
       throw cause;
     }
   }
 
   /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
-  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), variables, customLock, ...task }: Task): Promise<void> {
+  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ...task }: Task): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && customLock?.source.kind !== 'module';
-    const customLockOf = (name: string): Pick<Assignment, 'customLock'> =>
-      customLock
-        ? { customLock: { ...customLock, environment: { ...customLock.environment, ...variables?.of(name, serversFor(name)) } } }
-        : {};
+    const copies = new Map<string, CopyAssignment | undefined>();
+    for (const name of this.#options.tap.contenders) copies.set(name, await this.#resources?.create(name));
+    const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
+      const copy = copies.get(name);
+      return customLock && copy ? { customLock: { ...customLock, copy } } : {};
+    };
     return this.contenders.assign(
       (name, incarnation) => ({
         ...task,
@@ -103,5 +117,6 @@ export class Testbed implements AsyncDisposable {
     await this.contenders[Symbol.asyncDispose]();
     await this.tap[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();
+    this.#resources?.[Symbol.dispose]();
   }
 }

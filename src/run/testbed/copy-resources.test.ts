@@ -1,0 +1,27 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { CopyResources } from './copy-resources.ts';
+
+const resourcesOf = (...command: string[]) =>
+  new CopyResources({ source: { kind: 'program', command }, on: 'single', environment: { ADMIN: '{listen3}' } }, 'redlock-chaos-test');
+
+it('gives each copy its own ports and an empty folder, and removes the folder', async () => {
+  const resources = resourcesOf('app', '{listen}', '{folder}');
+  const [{ values: first }, { values: second }] = await Promise.all([resources.create('c1'), resources.create('c2')]);
+  const { folder = '' } = first;
+  expect(Object.keys(first)).toEqual(['folder', 'listen', 'listen3']);
+  expect(new Set([first, second].flatMap(Object.values)).size).toBe(6);
+  expect(readdirSync(folder)).toEqual([]);
+  resources[Symbol.dispose]();
+  expect(existsSync(folder)).toBe(false);
+});
+
+it.each([
+  ['{port}', true],
+  ['{host} {redis-1.port}', true],
+  ['{host} {port}', false],
+  ['{server}', false],
+])('links on 127.0.0.1 for %s: %s', (word, expected) => {
+  using resources = resourcesOf('app', word);
+  expect(resources.needsLocalhost).toBe(expected);
+});

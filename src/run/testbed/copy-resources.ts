@@ -1,0 +1,86 @@
+/** The folders and free ports of a custom lock's copies. They last for one run, so a copy that restarts finds them again. */
+import { randomInt, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { isFreePort, namesIn, scriptsOf, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import type { CopyAssignment, CustomLock, Templates } from '../../model/custom-lock.ts';
+import { InfrastructureError } from '../../model/errors.ts';
+import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
+import { checkFreePorts } from './placeholder-checks.ts';
+
+/** Below the ports that the system hands out, so that no connection takes the port before the copy has started. */
+const [FIRST_PORT, PORTS] = [20_000, 12_000];
+/** The ports of all runs of this command. A copy that is down does not hold its port. */
+const reserved = new Set<number>();
+
+const isFree = async (port: number): Promise<boolean> => {
+  const server = createServer().listen(port);
+  const isBound = await once(server, 'listening').then(Boolean, () => false);
+  await new Promise((closed) => server.close(closed));
+  return isBound;
+};
+
+/** A custom lock, with the variables of `--env`. */
+export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+export class CopyResources implements Disposable {
+  readonly #templates: Templates;
+  /** The placeholders in use. */
+  readonly #names: readonly string[];
+  /** Files may have secrets, so they are in no run folder. */
+  readonly #folder: string;
+  readonly #ports: number[] = [];
+  /** Root's program may change to another user. That user may enter these folders, and cannot list or guess their names. */
+  readonly #isShared = process.getuid?.() === 0;
+
+  /** @throws UsageError */
+  constructor({ source, on, environment }: UsersProgram, project: string) {
+    this.#templates = templatesOf(environment, on === 'other');
+    // A replay does not have the variables of its run.
+    checkFreePorts(source, this.#templates);
+    this.#names = namesIn([...textsOf(source, this.#templates), ...scriptsOf(source)]);
+    this.#folder = makeTempFolder(project);
+    if (this.#isShared) chmodSync(this.#folder, 0o711);
+  }
+
+  /** A program that gets a port and no host expects its server on 127.0.0.1, where local links are not. */
+  get needsLocalhost(): boolean {
+    const hasHost = (port: string): boolean => this.#names.includes(port.replace(/port$/, 'host'));
+    return this.#names.some((name) => /(^|\.)port$/.test(name) && !hasHost(name));
+  }
+
+  async create(copy: string): Promise<CopyAssignment> {
+    const values: Record<string, string> = { folder: this.#makeFolder(copy, 0o1777) };
+    for (const name of this.#names.filter(isFreePort)) values[name] = String(await this.#reservePort());
+    return { ...this.#templates, values, fileFolder: this.#makeFolder(copy, 0o711) };
+  }
+
+  /** The name is short, since the path of a Unix socket in it may have only 107 bytes. */
+  #makeFolder(copy: string, sharedMode: number): string {
+    const path = join(this.#folder, `${copy}-${randomUUID().slice(-8)}`);
+    mkdirSync(path);
+    chmodSync(path, this.#isShared ? sharedMode : 0o700);
+    return path;
+  }
+
+  /** At random, so that commands that run at the same time seldom try the same port. */
+  async #reservePort(): Promise<number> {
+    for (let tried = 0; tried < PORTS; tried += 1) {
+      const port = FIRST_PORT + randomInt(PORTS);
+      if (reserved.has(port)) continue;
+      reserved.add(port);
+      this.#ports.push(port);
+      if (await isFree(port)) return port;
+    }
+    throw new InfrastructureError('no port is free for {listen}');
+  }
+
+  [Symbol.dispose](): void {
+    for (const port of this.#ports) reserved.delete(port);
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
