@@ -28,6 +28,8 @@ export interface FaultEffects {
   readonly holdsReplies?: true;
   /** Nothing passes on contenders' links in at least one direction, and their connections stand. */
   readonly cutsLinks?: true;
+  /** Requests or replies on contenders' links do not arrive, whether their connections stand or not. */
+  readonly losesRequests?: true;
   /** The tap does it to a request, in a trial. It is not in the catalogue of faults. */
   readonly atRequest?: true;
   /** It acts on a contender's process. */
@@ -48,9 +50,9 @@ const EFFECTS = {
   latency: { delaysLinks: true },
   bandwidth: {},
   'slow-close': {},
-  reset: {},
-  cut: { cutsLinks: true, stallsHolder: true },
-  refuse: {},
+  reset: { losesRequests: true },
+  cut: { cutsLinks: true, losesRequests: true, stallsHolder: true },
+  refuse: { losesRequests: true },
   'hold-replies': { holdsReplies: true },
   kill: { silencesNode: 'went down', stopsNode: true, losesKeys: true, deposesPrimary: true },
   pause: { silencesNode: 'froze', stopsNode: true, deposesPrimary: true, stallsHolder: true },

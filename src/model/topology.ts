@@ -25,6 +25,10 @@ export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind
 
 export const can = (topology: TopologyKind, ability: Ability): boolean => ARRANGEMENTS[topology].abilities.includes(ability);
 
+/** Whether a lock for one arrangement can usually be tried on the other. */
+export const isSameKindOfServer = (one: TopologyKind, other: TopologyKind): boolean =>
+  (can(one, 'redis') && can(other, 'redis')) || LAYOUTS.some(({ arrangements }) => one in arrangements && other in arrangements);
+
 /** A place to connect to. */
 export interface Address {
   readonly host: string;

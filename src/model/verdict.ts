@@ -1,6 +1,8 @@
 /** What a run comes to: one verdict, from the results of the checks. */
 import type { Breach, PrecautionName } from './duty.ts';
 import type { CheckName, ViolationClass } from './expectation.ts';
+import type { Asked } from './question.ts';
+import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 
 /** In order of precedence: the first that applies is the run's. */
@@ -113,6 +115,10 @@ export interface RunResult {
   readonly seed: string;
   /** 1, 2, … where a run is repeated. */
   readonly trial?: number;
+  /** The question that its story asks. Absent if it asks none, or if only the history was read. */
+  readonly asked?: Asked;
+  /** Of a service: what showed its holds. */
+  readonly witness?: Witness;
   readonly verdict: Verdict;
   /** In words: `holds`, `violated: mutual-exclusion:split-brain`, … */
   readonly expected: string;

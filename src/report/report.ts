@@ -1,4 +1,5 @@
 /** A report is a function from the runs of one command to a text. */
+import type { Asked } from '../model/question.ts';
 import type { Shard } from '../model/shard.ts';
 import type { RunResult } from '../model/verdict.ts';
 import type { TerminalOptions } from './text/style.ts';
@@ -7,6 +8,10 @@ export interface SkippedRun {
   readonly scenario: string;
   readonly lock: string;
   readonly reason: string;
+  /** What would let it run. */
+  readonly hint?: string;
+  /** The question of its first story that asks one. */
+  readonly asked?: Asked;
 }
 
 /** The runs of one command. */

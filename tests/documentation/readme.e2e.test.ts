@@ -36,7 +36,8 @@ const npxLinksTo = (project: string): string[] => {
 };
 
 /** The lines of a quoted report that are the same in every run. */
-const STABLE_LINE = /Verdict .*|No bug found in your lock|Precautions it does not take|! .*|Renew the lease .*/g;
+const STABLE_LINE =
+  /Verdict .*|No bug found in your lock|Precautions it does not take|! It .*|the holder is cut off .*|Renew the lease .*/g;
 
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
 

@@ -44,6 +44,7 @@ it.each([400, 1_280])('has the answer and the bug on the first screen, at %i pix
   expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Your lock is not safe: a bug shows in 1 of 5 runs');
   expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual([
     'Bugs in your lock 1 run',
+    'What if …',
     'Accepted 1 run',
     'Safe 3 runs',
   ]);

@@ -6,6 +6,7 @@ import type { Find } from '../../run/hunt/investigate.ts';
 import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
 import {
   exitCodeOfHunt,
+  findAsData,
   findInWords,
   type HuntSummary,
   overallInWords,
@@ -71,10 +72,26 @@ describe('a find', () => {
   });
 });
 
+it('blames no lock for a failure of unknown cause', () => {
+  const find = findOf('split-brain', { result: result({ causeUnknown: true }) });
+  expect(findInWords(find, TERMINAL)).toContain(' ✗ split-brain: Failed, cause unknown: holders overlap.\n');
+  expect(findAsData(find)).toMatchObject({ causeUnknown: true, sentence: 'Failed, cause unknown: holders overlap.' });
+});
+
+const sweptOf = (tried: number): HuntSummary => {
+  const [single, further] = [
+    { trials: 111, tried, took: 1 },
+    { trials: 0, tried: 0, took: 0 },
+  ];
+  return summaryOf({ runs: 0, judged: 0, sweep: { requests: 9, single, further, done: [], found: [] } });
+};
+
 describe('a hunt', () => {
   it.each([
     [0, /^ Nothing found in 5 runs with seed a\..*cannot prove/s, summaryOf({})],
     [0, /^ Nothing found.*1 failure .* could not be repeated/s, summaryOf({ unconfirmed: 1 })],
+    [0, /^ Nothing found with seed a\. The sweep tried all 111 single faults at all 9 requests\.\n/, sweptOf(111)],
+    [0, /^ Unfinished, and no find so far with seed a\. The sweep tried 8 of 111 .* 103 faults\s+are\s+left/s, sweptOf(8)],
     [1, /^ 2 finds in 5 runs/, summaryOf({ undecided: [4] }, ['standstill', 'stolen-key'])],
     [2, /^ 1 find in 5 runs/, summaryOf({}, ['standstill'])],
     [3, /^ No answer.*5 runs proved nothing\. The last reason: Nobody asked\./s, summaryOf({ judged: 0, doubt: 'Nobody asked.' })],

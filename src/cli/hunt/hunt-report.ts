@@ -4,6 +4,7 @@ import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../model/errors.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import type { Millis } from '../../model/time.ts';
+import { harmInWords } from '../../report/outcome/harm-in-words.ts';
 import { drawProof } from '../../report/terminal/proof.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
@@ -54,13 +55,17 @@ export interface WrittenFind extends Find {
 export const blanksInWords = (blanks: readonly string[]): string[] =>
   blanks.length === 0 ? [] : [`Replace … with what you gave to --env for ${list(blanks)}. Values may be secret, and are not stored.`];
 
+/** The sentence of a cause blames the lock. */
+const sentenceOf = ({ cause, result }: Pick<Find, 'cause' | 'result'>): string =>
+  result.causeUnknown ? `Failed, cause unknown: ${harmInWords(result)}.` : cause.sentence;
+
 export const findInWords = (find: WrittenFind, options: TerminalOptions): string => {
   const { cause, story, result, file, command, folder, blanks, isCutShort, isShrunk } = find;
   const style = styleOf(options);
   const size = `${plural(story.steps.length, 'step')}, ${plural(story.workload.contenders, 'contender')}`;
   const breach = cause.breach && findingOf(cause, result)?.breach;
   return [
-    ` ${style.red(style.fail)} ${idOf(cause)}: ${cause.sentence}`,
+    ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
     ...(breach ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')] : []),
     `   ${rateInWords(find)}${isShrunk ? '' : isCutShort ? ' There was no time to finish shrinking it.' : ' That is too seldom to shrink it.'}`,
     ...(idOf(cause) === 'standstill'
@@ -86,6 +91,9 @@ interface Share {
   readonly tried: number;
 }
 
+const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
+  single.trials - single.tried + further.trials - further.tried;
+
 /** `The sweep tried all 132 single faults at all 11 requests.` */
 export const sweepInWords = ({ requests, single, further }: { readonly requests: number } & Record<SweepStage, Share>): string => {
   const share = ({ tried, trials }: Share): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
@@ -94,8 +102,14 @@ export const sweepInWords = ({ requests, single, further }: { readonly requests:
     single.trials > 0 && `${share(single)} single faults at ${where}`,
     further.trials > 0 && `${share(further)} pairs of faults, long waits and faults of servers`,
   ];
-  return `The sweep tried ${stages.filter(Boolean).join(', and ') || 'no fault'}.`;
+  const left = faultsLeftIn({ single, further });
+  const rest = left > 0 ? ` ${plural(left, 'fault is', 'faults are')} left.` : '';
+  return `The sweep tried ${stages.filter(Boolean).join(', and ') || 'no fault'}.${rest}`;
 };
+
+/** The answer of a hunt without a find. Faults that the sweep has not tried may still show a bug. */
+export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): string =>
+  sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and no find so far' : 'Nothing found';
 
 /** Trials and drawn runs that proved something. */
 const provedIn = ({ judged, sweep }: Tally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
@@ -104,9 +118,9 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
   const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
   const style = styleOf(options);
   const hasAnswer = provedIn(tally) > 0 && undecided.length === 0;
-  const outcome = finds.length > 0 ? plural(finds.length, 'find') : hasAnswer ? 'Nothing found' : 'No answer';
+  const outcome = finds.length > 0 ? plural(finds.length, 'find') : hasAnswer ? noFindInWords(sweep) : 'No answer';
   const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
-  const isSweepOpen = sweep ? sweep.single.tried < sweep.single.trials || sweep.further.tried < sweep.further.trials : runs === 0;
+  const isSweepOpen = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
   const sentences = [
     sweep
       ? `${outcome} with seed ${seed}. ${sweepInWords(sweep)}`
@@ -140,7 +154,8 @@ export const exitCodeOfHunt = ({ tally, finds }: HuntSummary, before: Tally): nu
 export const findAsData = ({ cause, file, command, folder, story, count, runs, isShrunk, result, after }: WrittenFind): object => ({
   cause: cause.name,
   ...(cause.breach && { breach: findingOf(cause, result)?.breach }),
-  sentence: cause.sentence,
+  ...(result.causeUnknown && { causeUnknown: true }),
+  sentence: sentenceOf({ cause, result }),
   after,
   file,
   command,

@@ -8,7 +8,7 @@ import { isRecord } from '../../model/is-record.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
 import { wrap } from '../../report/text/wrap.ts';
-import { sweepInWords } from './hunt-report.ts';
+import { noFindInWords, sweepInWords } from './hunt-report.ts';
 
 const count = z.number().int().nonnegative();
 const stage = z.object({ trials: count, tried: count });
@@ -61,15 +61,15 @@ export const mergeHunts = (documents: ReadonlyMap<string, unknown>, options: Ter
     ...parts.map(({ huntPart }) => huntPart.exitCode),
     ...(missing.length > 0 ? [EXIT.infrastructure] : []),
   ]);
-  const outcome = finds.size > 0 ? plural(finds.size, 'find') : exitCode === EXIT.asExpected ? 'Nothing found' : 'No answer';
-  const sweep = sweepInWords({
+  const sweep = {
     requests: Math.max(...parts.map(({ sweep }) => sweep?.requests ?? 0)),
     single: { trials: sum(({ sweep }) => sweep?.trials), tried: sum(({ sweep }) => sweep?.tried) },
     further: { trials: sum(({ sweep }) => sweep?.further.trials), tried: sum(({ sweep }) => sweep?.further.tried) },
-  });
+  };
+  const outcome = finds.size > 0 ? plural(finds.size, 'find') : exitCode === EXIT.asExpected ? noFindInWords(sweep) : 'No answer';
   const summary = [
     `${outcome} in ${plural(parts.length, 'part')}.`,
-    missing.length > 0 ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.` : sweep,
+    missing.length > 0 ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.` : sweepInWords(sweep),
     `The parts drew ${plural(
       sum(({ runs }) => runs),
       'further run',

@@ -7,7 +7,7 @@ import type { Runs, SkippedRun } from '../../report/report.ts';
 import { Progress } from '../../report/terminal/progress.ts';
 import { TestbedPool } from '../../run/testbed/testbed-pool.ts';
 import type { RunFlags } from '../run-flags.ts';
-import type { UnfitPair } from '../selection/unfit-pairs.ts';
+import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import { listenForInterrupt } from './interrupt.ts';
 
 export class CommandContext implements AsyncDisposable {
@@ -53,7 +53,7 @@ class RunRecord {
   }
 
   skip(pairs: Iterable<UnfitPair>): void {
-    for (const { scenario, lock, error } of pairs) this.#skipped.push({ scenario: scenario.name, lock, reason: error.message });
+    this.#skipped.push(...[...pairs].map(skippedRunOf));
   }
 
   get runs(): Omit<Runs, 'version'> {

@@ -3,7 +3,10 @@
  * A pair may turn out unfit when it is planned, when this machine is checked, or while it runs.
  */
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { askedBy } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { TOPOLOGY_KINDS } from '../../model/topology.ts';
+import type { SkippedRun } from '../../report/report.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 
 export interface Pair {
@@ -19,6 +22,11 @@ export interface UnfitPair extends Pair {
   /** Replaces `error` if the pair ends the command. It lists all wrong names in the scenario's file. */
   readonly fileError?: RedlockChaosError | undefined;
 }
+
+export const skippedRunOf = ({ scenario: { name, stories }, lock, error: { message, hint } }: UnfitPair): SkippedRun => {
+  const [asked] = TOPOLOGY_KINDS.flatMap((topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? []);
+  return { scenario: name, lock, reason: message, ...(hint !== undefined && { hint }), ...(asked && { asked }) };
+};
 
 /** Whether the command may go on without this pair. `hasOtherLock`: its scenario still runs with another lock. */
 export type MaySkip = (pair: UnfitPair, hasOtherLock: boolean) => boolean;

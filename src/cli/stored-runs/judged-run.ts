@@ -13,7 +13,7 @@ export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined
   topology: begin?.topology ?? '',
   infra: begin?.infra ?? '',
   seed: begin?.seed ?? '',
-  ...judgedOutcome(judged),
+  ...judgedOutcome({ ...judged, ...(begin && { begin }) }),
   phases: [],
   versions: { 'redlock-chaos': packageVersion() },
   images: {},

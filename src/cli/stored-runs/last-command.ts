@@ -30,7 +30,7 @@ const schema = z.object({
       passed: z.boolean().default(true),
     }),
   ),
-  skipped: z.array(z.object({ scenario: z.string(), lock: z.string(), reason: z.string() })).default([]),
+  skipped: z.array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() })).default([]),
   /** The command was `--last-failed`. */
   isRepeat: z.boolean().default(false),
 });

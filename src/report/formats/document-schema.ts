@@ -2,7 +2,10 @@
 import { z } from 'zod';
 import type { BreachName, PrecautionName } from '../../model/duty.ts';
 import type { CheckName, OverlapClass } from '../../model/expectation.ts';
+import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
+import type { Witness } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { OUTCOMES, type Outcome } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 
 /** Any string is valid, so that documents of later versions with new names still fit. */
@@ -75,6 +78,15 @@ const phase = z.looseObject({
   took: millis.describe('milliseconds'),
 });
 
+const questionId = nameOf<QuestionId>(QUESTION_IDS.join(', '));
+
+const asked = z
+  .looseObject({
+    question: questionId,
+    mild: z.exactOptional(z.literal(true).describe('its fault is a mild form, so a pass does not answer the question')),
+  })
+  .describe('the question that the scenario asks');
+
 export const runSchema: z.ZodType<RunResult> = z.looseObject({
   scenario: z.string(),
   lock: z.string(),
@@ -82,6 +94,10 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   infra: z.string().describe('where they ran: docker, local or external'),
   seed: z.string(),
   trial: z.exactOptional(count.describe('1, 2, … where a run is repeated')),
+  asked: z.exactOptional(asked),
+  witness: z.exactOptional(
+    nameOf<Witness>('what showed the holds of a service: log, or requests, which show only the key and not the work'),
+  ),
   verdict,
   expected: z.string().describe('holds, unavailable, any, or violated with the checks that must find it'),
   asExpected: z.boolean(),
@@ -144,12 +160,32 @@ const entries = z.array(
     name: z.exactOptional(z.string().describe('of a breach, a precaution, or else a violation')),
     title: z.exactOptional(z.string()),
     advice: z.exactOptional(sentences.describe('empty if the cause is not known')),
+    causeUnknown: z.exactOptional(z.literal(true).describe('among bugs: these runs failed, and nothing proves a bug')),
     scenarios: z.array(z.string()),
     runs: z.array(count).describe('indexes into runs, from 0'),
   }),
 );
 
 const groups = z.looseObject({ bugs: entries, precautions: entries, limits: entries });
+
+const answer = z.looseObject({
+  lock: z.string(),
+  id: questionId,
+  question: z.string().describe('in words, after "what if"'),
+  outcome: nameOf<Outcome>(`the first that applies: ${OUTCOMES.join(', ')}`),
+  accepted: z.exactOptional(z.literal(true).describe('every failure was accepted or expected')),
+  text: z.string().describe('the answer for people, with the reason if it was not tested'),
+  runs: z.array(count).describe('indexes into runs, from 0'),
+  skipped: z.array(z.string()).describe('its scenarios that were skipped'),
+});
+
+const skip = z.looseObject({
+  scenario: z.string(),
+  lock: z.string(),
+  reason: z.string(),
+  hint: z.exactOptional(z.string().describe('what would let it run')),
+  asked: z.exactOptional(asked),
+});
 
 const shard = z.looseObject({
   index: count.describe('from 1'),
@@ -175,8 +211,9 @@ export const documentSchema: z.ZodType<JsonDocument> = z
     version: z.string().describe('of redlock-chaos'),
     totals,
     runs: z.array(runSchema),
-    skipped: z.array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() })),
+    skipped: z.array(skip),
     groups: z.exactOptional(groups.describe('the failures of custom locks, as on the scorecard')),
+    questions: z.exactOptional(z.array(answer).describe('the answers for each custom lock, as on the scorecard')),
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
     failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
     shard: z.exactOptional(shard.describe('of `run --shard`: which part this is, and what the whole command runs')),

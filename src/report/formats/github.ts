@@ -1,6 +1,6 @@
 /** Annotations of a GitHub job: commands in its log that put an error at the top of its page. */
 import { plural } from '../../model/phrases.ts';
-import { reasonOf, storyOf, titleOf } from '../outcome/run-in-words.ts';
+import { reasonOf, shortTitleOf, storyOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords } from '../scorecard/scored-run.ts';
@@ -42,7 +42,7 @@ export const renderGithub = ({ runs, skipped, failure, display }: Reported): str
       .groups.flatMap((group) => group.runs)
       .filter(({ status }) => status !== 'passed')
       .map(({ result, word, mistakes }) => ({
-        title: `${titleOf(result)}: ${word}`,
+        title: `${shortTitleOf(result)}: ${word}`,
         lines: [...new Set([reasonOf(result), ...classInWords(result, mistakes), ...storyOf(result, display.cwd)])],
       })),
   ];
@@ -55,7 +55,7 @@ export const renderGithub = ({ runs, skipped, failure, display }: Reported): str
       ? [
           command('notice', {
             title: `${plural(skipped.length, 'run')} skipped`,
-            lines: skipped.map(({ scenario, lock, reason }) => `${scenario} on ${lock}: ${reason}`),
+            lines: skipped.map(({ scenario, lock, reason }) => `${shortTitleOf({ scenario, lock })}: ${reason}`),
           }),
         ]
       : []),

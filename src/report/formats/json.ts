@@ -1,11 +1,16 @@
 /** The JSON document that `--json` prints. */
 
+import { grouped } from '../../model/grouped.ts';
+import type { QuestionId } from '../../model/question.ts';
+import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type Trials } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
+import { answersOf, type Outcome, partsInWords } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
+import { scoredRun } from '../scorecard/scored-run.ts';
 
 /** The version of the schema. It grows when a field is removed or changes its meaning, not when one is added. */
 export const DOCUMENT_VERSION = 1;
@@ -15,6 +20,8 @@ export interface GroupEntry {
   readonly name?: string;
   readonly title?: string;
   readonly advice?: readonly string[];
+  /** Among `bugs`: these runs failed, and nothing proves a bug. */
+  readonly causeUnknown?: true;
   readonly scenarios: readonly string[];
   /** Indexes into the document's `runs`. */
   readonly runs: readonly number[];
@@ -28,16 +35,52 @@ const groupsOf = (made: Omit<Runs, 'version'>): Groups => {
     (groups.find(({ name }) => name === wanted)?.entries ?? []).map(({ mistake, runs: own }) => {
       const runs = mistake?.shownBy ?? own;
       const named = mistake && { name: mistake.name, title: mistake.title, advice: mistake.advice };
-      return { ...named, scenarios: scenariosOf(runs), runs: runs.map(({ index }) => index) };
+      const marked = wanted === 'cause-unknown' && ({ causeUnknown: true } as const);
+      return { ...named, ...marked, scenarios: scenariosOf(runs), runs: runs.map(({ index }) => index) };
     });
-  return { bugs: entriesOf('bugs'), precautions: entriesOf('precautions'), limits: entriesOf('limits') };
+  return {
+    bugs: [...entriesOf('bugs'), ...entriesOf('cause-unknown')],
+    precautions: entriesOf('precautions'),
+    limits: entriesOf('limits'),
+  };
 };
+
+/** A row of the scorecard's table. */
+export interface QuestionEntry {
+  readonly lock: string;
+  readonly id: QuestionId;
+  readonly question: string;
+  readonly outcome: Outcome;
+  readonly accepted?: true;
+  readonly text: string;
+  /** Indexes into the document's `runs`. */
+  readonly runs: readonly number[];
+  readonly skipped: readonly string[];
+}
+
+const questionsOf = ({ runs, skipped, failure }: Omit<Runs, 'version'>): QuestionEntry[] =>
+  [...grouped(runs.map(scoredRun), ({ result }) => result.lock)].flatMap(([lock, own]) => {
+    if (!isCustomLock({ lock })) return [];
+    const { answers } = answersOf({ runs: own, skipped: skipped.filter((run) => run.lock === lock), isIncomplete: failure !== undefined });
+    return answers.map((answer) => ({
+      lock,
+      id: answer.id,
+      question: answer.question,
+      outcome: answer.outcome,
+      ...(answer.isAccepted && { accepted: true }),
+      text: `${answer.label}: ${partsInWords(answer.parts)}`,
+      runs: answer.runs.map(({ index }) => index),
+      skipped: answer.skipped.map(({ scenario }) => scenario),
+    }));
+  });
 
 export interface JsonDocument extends Runs {
   readonly schema: number;
   readonly totals: Totals;
   /** The failures of custom locks, as on the scorecard. Absent in documents of older versions. */
   readonly groups?: Groups;
+  /** The answers for each custom lock. Absent in documents of older versions. */
+  readonly questions?: readonly QuestionEntry[];
   /** A summary of the runs of each scenario and lock, in order of first appearance. */
   readonly trials: readonly Trials[];
 }
@@ -55,6 +98,7 @@ export const renderJson = ({ version, runs, skipped, failure, shard }: Runs): st
     runs,
     skipped,
     groups: groupsOf({ runs, skipped }),
+    questions: questionsOf({ runs, skipped, ...(failure !== undefined && { failure }) }),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),

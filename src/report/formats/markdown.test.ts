@@ -63,13 +63,21 @@ it.each(['ロック', '|'])('keeps to what GitHub takes, however much there is o
 it('has no table, code, link or tag in it but its own, whatever things are called', () => {
   const lines = renderMarkdown(hostile()).split('\n');
   const rows = lines.filter((line) => line.startsWith('| '));
-  expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([7, 7]);
+  expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([5, 5, ...Array.from({ length: 10 }, () => 4)]);
   // What stands outside of fences is code, with every sign in it written as a number.
   const fences = lines.flatMap((line, index) => (/^`{4}/.test(line) ? [index] : []));
   expect(fences).toHaveLength(6);
   const outside = lines.filter((_, index) => !fences.includes(index) && fences.filter((fence) => fence < index).length % 2 === 0);
   expect(outside.join('\n')).not.toMatch(/<(?!\/?(code|details|summary)>)|```/);
   expect(lines.slice(fences[0], fences[1]).join('\n')).toContain(HOSTILE.split('\n')[0]);
+});
+
+it('has no cross where the lock has no bug, and no names of checks', () => {
+  const failed = { lock: 'python worker.py', expected: 'holds, or violated:mutual-exclusion:overrun', asExpected: false, exitCode: 1 };
+  const runs = [result({ ...failed, mistakes: [] }), result({ ...failed, mistakes: ['grant'], precaution: 'no-validity-check' })];
+  const text = renderMarkdown(reported({ runs, skipped: [] }));
+  expect(text).toMatch(/^## ⚠️/);
+  expect(text).not.toMatch(/❌|mutual-exclusion/);
 });
 
 it('folds what happens to every lock of its kind below what is wrong with this one', () => {
@@ -80,6 +88,7 @@ it('folds what happens to every lock of its kind below what is wrong with this o
   ];
   const [own = '', common = ''] = renderMarkdown(reported({ runs, skipped: [] })).split('<details>');
   expect(own).toMatch(/### Bugs in your lock[\s\S]*To change:\*\* Expire &#60;b&#62;&#64;orders, or `<x>`[\s\S]*late-release/);
-  expect(own).not.toContain('`failover`');
+  expect(own).not.toContain('| `failover` |');
+  expect(own).toContain('| 🟡 | the servers fail over | **limit**: holders overlap in `failover` |');
   expect(common).toMatch(/^<summary>Limits of every lock on Sentinel: 1 run<\/summary>\n\n[\s\S]*`failover`[\s\S]*<\/details>/);
 });

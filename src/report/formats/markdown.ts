@@ -1,9 +1,11 @@
-/** The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with the story of each run, and the others folded. */
+/** The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with the story of each run, the questions, and the other groups folded. */
 import { duration, plural } from '../../model/phrases.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
-import { storyOf, titleOf } from '../outcome/run-in-words.ts';
+import { shortTitleOf, storyOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
+import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
+import type { Answer } from '../scorecard/answers.ts';
 import { type Entry, type SharedMistake, scenariosOf } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
@@ -16,19 +18,27 @@ const ROWS = 300;
 const STORIES = 20;
 const LONGEST_STORY = 6_000;
 const LONGEST_NAME = 80;
+const LONGEST_REASON = 400;
+const MOST_PARTS = 60;
 
 const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 
 /** As expected, though the lock did not hold. */
 const EXPECTED_FAILURE = '🟡';
 
-const signOf = ({ status, colour }: ScoredRun): string => (status === 'passed' && colour !== 'green' ? EXPECTED_FAILURE : SIGNS[status]);
+/** A limit or a missing precaution fails the job too, but must not look like a bug. */
+const isNoBug = ({ failureClass }: ScoredRun): boolean => failureClass === 'limit' || failureClass === 'precaution';
 
-/** A cross stands above every job that fails. */
+const signOf = (run: ScoredRun): string => {
+  if (run.status === 'passed') return run.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
+  return isNoBug(run) ? SIGNS.error : SIGNS[run.status];
+};
+
+/** A cross or a warning stands above every job that fails. */
 const headlineSign = ({ headline, groups, failure }: Scorecard): string => {
-  const hasPassed =
-    groups.length > 0 && failure === undefined && groups.every(({ runs }) => runs.every(({ status }) => status === 'passed'));
-  if (!hasPassed) return SIGNS.failed;
+  const failed = groups.flatMap(({ runs }) => runs).filter(({ status }) => status !== 'passed');
+  if (groups.length === 0 || failure !== undefined || !failed.every(isNoBug)) return SIGNS.failed;
+  if (failed.length > 0) return SIGNS.error;
   return headline.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
 };
 
@@ -53,18 +63,34 @@ const folded = (summary: string, content: readonly string[]): string[] => [
   '</details>',
 ];
 
-const rowOf = (run: ScoredRun): string => {
-  const { scenario, lock, trial, expected, accepted } = run.result;
-  const which = trial === undefined ? '' : ` (${trial})`;
-  const verdict = `${run.word}${accepted === undefined ? '' : `: ${code(accepted)}`}`;
-  const what = scenario === '' ? 'logs | ' : `${code(scenario)} | ${code(lock)}${which}`;
-  return `| ${signOf(run)} | ${what} | ${verdict} | ${code(expected)} | ${duration(durationOf(run.result))} |`;
+/** The runs of one custom lock share its name, and all are expected to hold. */
+const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
+  const isOwn = lock?.isCustom === true;
+  const rowOf = (run: ScoredRun): string[] => {
+    const { result } = run;
+    const which = result.trial === undefined ? '' : ` (${result.trial})`;
+    const verdict = `${run.word}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
+    const what = result.scenario === '' ? ['logs', ''] : [code(result.scenario), `${code(result.lock)}${which}`];
+    const cells = isOwn ? [`${code(result.scenario)}${which}`, verdict] : [...what, verdict, code(expectedInWords(result))];
+    return [signOf(run), ...cells, duration(durationOf(result))];
+  };
+  return table(isOwn ? ['scenario', 'verdict', 'time'] : ['scenario', 'lock', 'verdict', 'expected', 'time'], runs.map(rowOf));
 };
 
-const tableOf = (runs: readonly ScoredRun[]): string[] =>
-  runs.length === 0
-    ? []
-    : [['| | scenario | lock | verdict | expected | time |', '|---|---|---|---|---|---|', ...runs.map(rowOf)].join('\n')];
+/** The first column has the signs. */
+const table = (headings: readonly string[], rows: readonly (readonly string[])[]): string[] => {
+  const head = [`| | ${headings.join(' | ')} |`, `|${'---|'.repeat(headings.length + 1)}`];
+  return rows.length === 0 ? [] : [[...head, ...rows.map((cells) => `| ${cells.join(' | ')} |`)].join('\n')];
+};
+
+const ANSWER_SIGNS = { red: SIGNS.failed, yellow: EXPECTED_FAILURE, green: SIGNS.passed, grey: '➖' } as const;
+
+const answerRow = ({ colour, question, label, parts }: Answer): string[] => {
+  const shown = parts
+    .slice(0, MOST_PARTS)
+    .map((part) => (typeof part === 'string' ? prose(cutTo(part, LONGEST_REASON)).replaceAll('|', '&#124;') : code(part.name)));
+  return [ANSWER_SIGNS[colour], question, `**${label}**: ${shown.join('')}`];
+};
 
 /** Advice may name the user's key. Its own code spans stay. */
 const prose = (text: string): string =>
@@ -78,25 +104,35 @@ const mistakeBlocks = ({ title, breach, advice, shownBy }: SharedMistake): strin
 
 export const renderMarkdown = (reported: Reported): string => {
   const card = scorecardOf(reported);
-  const { headline, groups, skipped, failure } = card;
+  const { headline, lock, servers, scope, groups, skipped, failure } = card;
   const runs = groups.flatMap((group) => group.runs);
   const failed = runs.filter(({ status }) => status !== 'passed');
   const [inTable, withStory] = [new Set(runs.slice(0, ROWS)), new Set(failed.slice(0, STORIES))];
   const entryBlocks = ({ mistake, runs: members }: Entry): string[] => [
     ...(mistake ? mistakeBlocks(mistake) : []),
-    ...tableOf(members.filter((run) => inTable.has(run))),
-    ...members.filter((run) => withStory.has(run)).map(({ result }) => block([titleOf(result), ...storyOf(result, reported.display.cwd)])),
+    ...tableOf(
+      card,
+      members.filter((run) => inTable.has(run)),
+    ),
+    ...members
+      .filter((run) => withStory.has(run))
+      .map(({ result }) => block([shortTitleOf(result), ...storyOf(result, reported.display.cwd)])),
   ];
   const groupBlocks = ({ title, meaning, advice, entries, needsAction, runs: members }: Group): string[] => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();
     if (needsAction) return [`### ${title}`, ...content];
     return runs.length === 1 ? content : folded(`${title}: ${plural(members.length, 'run')}`, content);
   };
-  const skippedLines = skipped.map(({ scenario, lock, reason }) => `${scenario} on ${lock}: ${reason}`);
+  const skippedLines = skipped.map(({ scenario, lock, reason }) => `${shortTitleOf({ scenario, lock })}: ${reason}`);
   return `${[
     `## ${headlineSign(card)} redlock-chaos: ${headlineInWords(headline, code)}`,
     ...(failure === undefined ? [] : [block([`Not all runs could be made: ${failure}`])]),
-    ...groups.flatMap(groupBlocks),
+    ...(lock?.isCustom ? [`Your lock: ${code(lock.shortName)} on ${prose(servers)}.`] : []),
+    ...scope.witness,
+    ...scope.questions,
+    ...groups.filter(({ needsAction }) => needsAction).flatMap(groupBlocks),
+    ...(card.table.length > 0 ? ['### Questions', ...table(['what if', 'answer'], card.table.map(answerRow))] : []),
+    ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > ROWS ? [`${runs.length - ROWS} more runs are not in the tables.`] : []),
     ...(failed.length > STORIES ? [`${failed.length - STORIES} more runs were not as expected. Their stories are not shown here.`] : []),
     ...(skipped.length > 0 ? folded(`Skipped: ${plural(skipped.length, 'run')}`, [block(skippedLines)]) : []),

@@ -12,7 +12,7 @@ import { type Group, nameOn, type Scorecard, scorecardOf } from '../scorecard/sc
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
-import { headerOf, ratesOf, skippedOf } from './overview.ts';
+import { headerOf, questionsOf, ratesOf, skippedOf } from './overview.ts';
 import { runDetails } from './run-details.ts';
 import { html } from './text.ts';
 
@@ -24,9 +24,9 @@ const adviceOf = ({ meaning, advice }: Group): string => {
   return text === '' ? '' : `<p class="advice">${html(text)}</p>\n`;
 };
 
-/** The sign has the colour of the group, as in the bar above: only what needs action is red. A harmless run is green throughout. */
+/** The sign has the colour of the group, as in the bar above: only a bug or an unexplained failure is a red cross. A harmless run is green throughout. */
 const summaryOf = (card: Scorecard, group: Group, { result, status, word, colour, why }: ScoredRun): string =>
-  `<summary class="row">${icon(status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${word}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
+  `<summary class="row">${icon(status === 'failed' && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${word}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
 
 async function* groupOf(card: Scorecard, group: Group, reported: Reported): AsyncGenerator<string> {
   const { name, title, entries, runs } = group;
@@ -67,9 +67,11 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
 ${headerOf(card, runs, only)}<main${card.lock ? '' : ' class="several-locks"'}>\n${ratesOf(card, runs)}`;
-  for (const group of card.groups) {
-    if (only) yield await onlyRunOf(group, reported);
-    else yield* groupOf(card, group, reported);
+  const [urgent, others] = [card.groups.filter(({ needsAction }) => needsAction), card.groups.filter(({ needsAction }) => !needsAction)];
+  for (const part of [...urgent, questionsOf(card), ...others]) {
+    if (typeof part === 'string') yield part;
+    else if (only) yield await onlyRunOf(part, reported);
+    else yield* groupOf(card, part, reported);
   }
   yield `${skippedOf(card)}</main>
 <script>${readFileSync(reportPagePath('js'), 'utf8')}</script></body></html>

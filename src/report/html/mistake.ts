@@ -3,7 +3,7 @@ import type { Breach } from '../../model/duty.ts';
 import type { Mistake } from '../outcome/own-mistakes.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
-import { html } from './text.ts';
+import { html, prose } from './text.ts';
 
 interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
   readonly breach?: Breach | undefined;
@@ -16,7 +16,7 @@ export const mistakeOf = ({ kind, title, breach, advice }: ShownMistake, elsewhe
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
     breach ? sequenceDiagram(breach) : '',
-    ...advice.map((text) => `<p class="change"><b>To change:</b> ${html(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>')}</p>`),
+    ...advice.map((text) => `<p class="change"><b>To change:</b> ${prose(text)}</p>`),
     links.length === 0 ? '' : `<p><small>Seen beside another bug in ${links.join(', ')}.</small></p>`,
     '</div>\n',
   ].join('');

@@ -1,15 +1,16 @@
-/** The parts of the page that are about all runs: the headline with the counts, the rates of trials, and the skipped scenarios. */
+/** The parts of the page that are about all runs: the headline with the counts, the questions, the rates of trials, and the skipped scenarios. */
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
+import type { Part } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
 import { icon } from './icons.ts';
-import { html } from './text.ts';
+import { html, prose } from './text.ts';
 
-const HEADLINE_ICONS = { red: 'failed', yellow: 'warning', green: 'passed' } as const;
+const ICONS = { red: 'failed', yellow: 'warning', green: 'passed', grey: 'skipped' } as const;
 
 /** For readers who do not know redlock-chaos. */
 const ABOUT_RUNS =
@@ -20,7 +21,8 @@ const FILES_SHOWN = 5;
 
 /** Logs have no lock and no servers. Their findings name the files. */
 const subjectOf = ({ lock, servers }: Scorecard, runs: readonly RunResult[]): string => {
-  if (lock) return `${lock.isCustom ? 'Your lock' : 'The built-in lock'} <code>${html(lock.name)}</code> on ${html(servers)}`;
+  if (lock)
+    return `${lock.isCustom ? 'Your lock' : 'The built-in lock'} <code title="${html(lock.name)}">${html(lock.shortName)}</code> on ${html(servers)}`;
   const quotes = runs.flatMap(({ checks }) => checks.flatMap(({ findings }) => findings.flatMap(({ quotes = [] }) => quotes)));
   const files = [...new Set(quotes.map(({ file }) => file))];
   const locks = new Set(runs.flatMap((run) => run.lock || []));
@@ -49,17 +51,32 @@ const countsOf = ({ groups, skipped }: Scorecard): string => {
 
 /** `only`: the run, if the page has no other. */
 export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunResult | undefined): string => {
-  const { headline, failure } = card;
+  const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
   return [
-    `<header>\n<h1>${icon(HEADLINE_ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
+    `<header>\n<h1>${icon(ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     only ? remarkOn(only) : '',
+    ...[...scope.witness, ...scope.questions].map((text) => `<p class="remark">${html(text)}</p>\n`),
     runs.length === 0 ? '' : `<p class="about">${runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS}</p>\n`,
     failure === undefined ? '' : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
     only ? '' : countsOf(card),
     '</header>\n',
   ].join('');
+};
+
+const partOf = (part: Part): string => {
+  if (typeof part === 'string') return prose(part);
+  return part.run ? `<a href="#run-${part.run.index}">${html(part.name)}</a>` : html(part.name);
+};
+
+/** Empty unless the runs are of one custom lock. */
+export const questionsOf = ({ table }: Scorecard): string => {
+  const rows = table.map(
+    ({ colour, question, label, parts }) =>
+      `<li class="answer">${icon(ICONS[colour], colour)}<b>${question}</b> <span class="word ${colour}">${label}</span> <span class="why">${parts.map(partOf).join('')}</span></li>`,
+  );
+  return rows.length === 0 ? '' : `<section id="questions"><h2>What if …</h2><ul class="card">\n${rows.join('\n')}\n</ul></section>\n`;
 };
 
 /** Empty unless a scenario was repeated. */

@@ -5,6 +5,7 @@ import { plural } from '../../model/phrases.ts';
 import type { CheckResult, CheckVerdict, Finding, Quote, RunResult } from '../../model/verdict.ts';
 import { mistakesOf } from '../outcome/own-mistakes.ts';
 import { addedToReplay, triesOf } from '../outcome/run-in-words.ts';
+import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import { shellWords } from '../text/shell-words.ts';
 import { timelineOf } from '../timeline/excerpt.ts';
@@ -73,7 +74,7 @@ const sentences = (title: string, lines: readonly string[]): string =>
 const replayOf = (run: RunResult, cwd: string): string => {
   const folder = relative(cwd, run.folder) || '.';
   const command = shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder]) + addedToReplay(run);
-  const facts = `Expected: ${run.expected}. Seed ${run.seed}, ${run.infra}. The history has ${plural(run.events, 'event')}: ${folder}/history.jsonl`;
+  const facts = `Expected: ${expectedInWords(run)}. Seed ${run.seed}, ${run.infra}. The history has ${plural(run.events, 'event')}: ${folder}/history.jsonl`;
   return part('Run it again', `<pre class="command">${html(command)}</pre><p><small>${html(facts)}</small></p>`);
 };
 

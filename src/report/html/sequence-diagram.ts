@@ -38,6 +38,10 @@ const box = (lines: readonly string[], x: number, top: number, height: number, k
   return `<rect class="${kind}" x="${x - width / 2}" y="${top}" width="${width}" height="${height}" rx="4"/>`;
 };
 
+/** An arrow may pass a lifeline. The label's backdrop hides it there. */
+const arrowLabel = (lines: readonly string[], x: number, top: number, kind: string): string =>
+  box(lines, x, top - 1, lines.length * LINE + 2, 'backdrop') + label(lines, x, top, kind);
+
 interface Row {
   readonly svg: string;
   readonly height: number;
@@ -60,10 +64,10 @@ const requestRow = ({ actor, text, outcome }: ProofLine, node: string, top: numb
   const middle = (from + to) / 2;
   const [asked, answered] = [linesOf(text), linesOf(outcome ?? '')];
   const sentAt = top + asked.length * LINE + 4;
-  const request = label(asked, middle, top, 'said') + arrow(from, to, sentAt, 'request');
+  const request = arrowLabel(asked, middle, top, 'said') + arrow(from, to, sentAt, 'request');
   if (answered.length === 0) return { svg: request, height: sentAt + 4 - top };
   const repliedAt = sentAt + 11;
-  const reply = arrow(to, from, repliedAt, 'reply') + label(answered, middle, repliedAt + 3, 'outcome');
+  const reply = arrow(to, from, repliedAt, 'reply') + arrowLabel(answered, middle, repliedAt + 3, 'outcome');
   return { svg: request + reply, height: repliedAt + 3 + answered.length * LINE - top };
 };
 

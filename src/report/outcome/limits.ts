@@ -11,7 +11,8 @@ type OnServers = Pick<RunResult, 'topology'>;
 export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean => lock !== '' && !LOCKS.some(({ name }) => name === lock);
 
 /** The built-in lock of the same kind also fails in this scenario. */
-export const failsForEveryLockOfItsKind = (result: RunResult): boolean => result.mistakes?.length === 0 && isCustomLock(result);
+export const failsForEveryLockOfItsKind = (result: RunResult): boolean =>
+  result.mistakes?.length === 0 && !result.causeUnknown && isCustomLock(result);
 
 /** `one Redis and Sentinel`. One ZooKeeper is not named beside a ZooKeeper ensemble. Empty for logs. */
 export const serversInWords = (runs: readonly OnServers[]): string => {
@@ -29,5 +30,9 @@ export const limitsInWords = (runs: readonly OnServers[]): string => {
   return `Limits of every ${lock} on ${serversInWords(runs)}`;
 };
 
-/** Explains that heading, and the verdict of each such run. */
+/** Explains a failure of that class. */
+export const CAUSE_UNKNOWN_IN_WORDS =
+  'The history does not show why this happened. The cause may lie in the lock, the servers or the test.';
+
+/** Explains the heading of limits, and the verdict of each such run. */
 export const LIMIT_IN_WORDS = 'This is no sign of a bug in your code: even a correct lock of this kind can fail here.';

@@ -1,14 +1,15 @@
-/** The bugs and missing precautions that a run shows. Every report names them alike. */
+/** The bugs, missing precautions and failures of unknown cause that a run shows. Every report names them alike. */
 
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { violationInWords } from '../../judge/verdict/expectation-in-words.ts';
 import { leadingMistake } from '../../judge/verdict/leading-mistake.ts';
 import { BREACHES, type Breach, PRECAUTIONS } from '../../model/duty.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
+import { harmInWords } from './harm-in-words.ts';
 import { proofInWords } from './proof-in-words.ts';
 
 export interface Mistake {
-  readonly kind: 'bug' | 'precaution';
+  readonly kind: 'bug' | 'precaution' | 'cause-unknown';
   /** The name of a breach, of a precaution, or else of a violation. */
   readonly name: string;
   /** A short sentence, the same for all runs that show this mistake. */
@@ -20,7 +21,7 @@ export interface Mistake {
   readonly text?: string;
 }
 
-/** For a failure without a known cause, the title says only what was seen. */
+/** The titles of bugs that break no named duty. */
 const SEEN: Readonly<Record<string, string>> = {
   'mutual-exclusion:overrun': 'A holder keeps working after its lock has ended',
   'mutual-exclusion:expired-grant': 'It reports a grant without a valid lease',
@@ -53,22 +54,27 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
 };
 
 /** All broken duties; or else the missing precaution; or else what was seen of a failure that is the lock's own. */
-export const mistakesOf = ({ mistakes = [], precaution, advice, checks }: RunResult): readonly Mistake[] => {
+export const mistakesOf = (result: RunResult): readonly Mistake[] => {
+  const { mistakes = [], precaution, advice, checks, causeUnknown } = result;
   const counting = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
   const breaches = breachesAmong(counting, mistakes);
   if (breaches.length > 0) return breaches;
-  const remedy = advice === undefined ? {} : { advice };
+  const remedy = advice === undefined || causeUnknown ? {} : { advice };
   if (precaution) return [{ kind: 'precaution', name: precaution, title: PRECAUTIONS[precaution] ?? precaution, ...remedy }];
-  const name = leadingMistake(mistakes) ?? '';
-  const title = SEEN[name];
+  const name = leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? nameOf(counting[0]) : '');
+  const title = causeUnknown ? harmInWords(result).replace(/^./, (letter) => letter.toUpperCase()) : SEEN[name];
   if (title === undefined) return [];
   const overlap = decisiveOverlap(checks);
   const isExplained = overlap && nameOf(overlap) === name;
   const found = isExplained ? undefined : counting.find((finding) => nameOf(finding) === name);
-  return [{ kind: 'bug', name, title, ...remedy, ...(found && { text: found.text }) }];
+  return [{ kind: causeUnknown ? 'cause-unknown' : 'bug', name, title, ...remedy, ...(found && { text: found.text }) }];
 };
 
-const MISTAKE_LABELS = { bug: 'Bug in the lock', precaution: 'Precaution it does not take' } as const;
+const MISTAKE_LABELS = {
+  bug: 'Bug in the lock',
+  precaution: 'Precaution it does not take',
+  'cause-unknown': 'Failed, cause unknown',
+} as const;
 
 /** For formats without columns or colours, which escape the lines themselves. */
 export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => [

@@ -2,10 +2,22 @@
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
+import { shortLockName } from '../text/lock-name.ts';
+import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
 export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
   scenario === '' ? 'logs' : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
+
+/** For display, where `titleOf` names a test. */
+export const shortTitleOf = (run: Parameters<typeof titleOf>[0]): string => titleOf({ ...run, lock: shortLockName(run.lock) });
+
+/** Empty unless the test could not see the work of these runs. */
+export const witnessInWords = (runs: readonly RunResult[]): string[] =>
+  runs.some(({ witness }) => witness === 'requests')
+    ? [
+        'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it log each hold, and name the messages with --enter and --exit.',
+      ]
+    : [];
 
 const TITLES_SHOWN = 10;
 
@@ -38,13 +50,14 @@ export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string
 
 /** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. `replay`: the command that repeats a run. */
 export const storyOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run --replay'): readonly string[] => {
-  const { expected, accepted, outcome, doubts, failure, seed, infra } = run;
+  const { accepted, outcome, doubts, failure, seed, infra } = run;
   const reason = reasonOf(run);
   const folder = relative(cwd, run.folder) || '.';
   return [
-    `Verdict: ${verdictWord(run)}. Expected: ${expected}.`,
+    `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.`,
     ...(accepted === undefined ? [] : [`Accepted: ${accepted}`]),
     ...new Set([reason, ...(failure === undefined ? [] : [failure]), ...outcome, ...doubts.slice(0, DOUBTS_SHOWN)]),
+    ...witnessInWords([run]),
     ...triesOf(run, cwd),
     ...(run.scenario === ''
       ? quotesOf(run)

@@ -3,7 +3,7 @@ import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { CheckName } from '../../model/expectation.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
-import { failsForEveryLockOfItsKind } from './limits.ts';
+import { failsForEveryLockOfItsKind, isCustomLock } from './limits.ts';
 
 export const VERDICT_WORDS = {
   violated: 'NOT SAFE',
@@ -52,15 +52,21 @@ const missedOnlyLimits = ({ checks }: RunResult): boolean => {
 export const hitsLimit = (run: RunResult): boolean =>
   !run.asExpected && ['NOT SAFE', 'UNAVAILABLE'].includes(verdictWord(run)) && failsForEveryLockOfItsKind(run);
 
+/** A custom lock is expected to hold. What its scenario or a baseline tolerates beside that is a long list of check names. */
+export const expectedInWords = (run: RunResult): string =>
+  isCustomLock(run) ? run.expected.replace(/^holds, or .*/, 'holds, or a tolerated failure') : run.expected;
+
 /** The word, and whether that was expected. `remark` is a clause, or stands in parentheses. */
 export const verdictInWords = (run: RunResult): { readonly word: VerdictWord; readonly remark: string } => {
-  const { verdict, asExpected, expected, accepted, lock, topology } = run;
+  const { verdict, asExpected, accepted, lock, topology } = run;
+  const expected = expectedInWords(run);
   const word = verdictWord(run);
   const isForeign = lock === '';
   if (isKnownBroken(run)) return { word, remark: `this lock is known to be broken (violated; accept it by ${ACCEPTING})` };
   if (!asExpected && isForeign && expected === 'holds') return { word, remark: '' };
   if (!asExpected) {
     const expectation = verdict === 'violated' ? `(violated; expected: ${expected})` : `(expected: ${expected})`;
+    if (run.causeUnknown) return { word, remark: `cause unknown ${expectation}` };
     return { word, remark: hitsLimit(run) ? `a limit of this kind of lock ${expectation}` : expectation };
   }
   if (accepted !== undefined) return { word, remark: `${accepted} (${verdict})` };

@@ -3,12 +3,13 @@
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { duration } from '../../model/phrases.ts';
-import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
+import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import type { Colour, VerdictWord } from '../outcome/verdict-in-words.ts';
-import type { ScoredRun } from './scored-run.ts';
+import { type FailureClass, hasFailed, type ScoredRun } from './scored-run.ts';
 
 export type GroupName =
   | 'bugs'
+  | 'cause-unknown'
   | 'precautions'
   | 'slow'
   | 'unexpected'
@@ -37,17 +38,15 @@ export interface GroupDefinition {
   readonly fits: (run: ScoredRun) => boolean;
 }
 
-const hasFailed = ({ result: { verdict, asExpected } }: ScoredRun): boolean =>
-  !asExpected && (verdict === 'violated' || verdict === 'unavailable');
+const failedAs =
+  (failureClass: FailureClass) =>
+  (run: ScoredRun): boolean =>
+    hasFailed(run.result) && run.failureClass === failureClass;
 
 const passedAs =
   (word: VerdictWord) =>
   (run: ScoredRun): boolean =>
     run.status === 'passed' && run.word === word;
-
-const isOwnFailure = (run: ScoredRun): boolean => hasFailed(run) && isCustomLock(run.result) && !failsForEveryLockOfItsKind(run.result);
-
-export const lacksPrecaution = ({ mistakes }: ScoredRun): boolean => mistakes[0]?.kind === 'precaution';
 
 /** `etcd-single` is one server of a consensus system. */
 const isConsensus = ({ result: { topology } }: ScoredRun): boolean => isReplicatedQuorum({ topology: topology.replace('-single', '') });
@@ -82,7 +81,17 @@ export const GROUPS: readonly GroupDefinition[] = [
     colour: 'red',
     needsAction: true,
     listsMistakes: true,
-    fits: (run) => isOwnFailure(run) && run.word !== 'TOO SLOW' && !lacksPrecaution(run),
+    fits: failedAs('bug'),
+  },
+  {
+    name: 'cause-unknown',
+    title: () => 'Failed, cause unknown',
+    label: 'of unknown cause',
+    colour: 'red',
+    needsAction: true,
+    listsMistakes: true,
+    meaning: CAUSE_UNKNOWN_IN_WORDS,
+    fits: failedAs('cause-unknown'),
   },
   {
     name: 'precautions',
@@ -91,7 +100,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     colour: 'yellow',
     needsAction: true,
     listsMistakes: true,
-    fits: (run) => isOwnFailure(run) && lacksPrecaution(run),
+    fits: failedAs('precaution'),
   },
   {
     name: 'unexpected',
@@ -99,7 +108,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'failed',
     colour: 'red',
     needsAction: true,
-    fits: (run) => hasFailed(run) && !isCustomLock(run.result) && run.word !== 'TOO SLOW',
+    fits: (run) => hasFailed(run.result) && !isCustomLock(run.result) && run.word !== 'TOO SLOW',
   },
   {
     name: 'slow',
@@ -107,7 +116,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'too slow',
     colour: 'yellow',
     needsAction: true,
-    fits: (run) => hasFailed(run) && run.word === 'TOO SLOW',
+    fits: (run) => hasFailed(run.result) && run.word === 'TOO SLOW',
   },
   {
     name: 'unproved',
@@ -115,7 +124,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'without an answer',
     colour: 'yellow',
     needsAction: true,
-    fits: (run) => !hasFailed(run) && run.status !== 'passed',
+    fits: (run) => !hasFailed(run.result) && run.status !== 'passed',
   },
   {
     name: 'limits',
@@ -125,7 +134,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     needsAction: false,
     meaning: LIMIT_IN_WORDS,
     advice: fencingAdvice,
-    fits: hasFailed,
+    fits: failedAs('limit'),
   },
   {
     name: 'known',

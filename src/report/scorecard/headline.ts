@@ -1,12 +1,13 @@
 /** The answer of a command in one sentence. It never denies a mistake that a result holds, accepted or not. */
 import { plural } from '../../model/phrases.ts';
+import { QUESTION_IDS } from '../../model/question.ts';
 import { isCustomLock } from '../outcome/limits.ts';
-import { findingOf } from '../outcome/open-finding.ts';
-import { titleOf } from '../outcome/run-in-words.ts';
+import { shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
+import { isSuspect } from './answers.ts';
 import { scenariosOf } from './entries.ts';
-import { type GroupName, lacksPrecaution } from './groups.ts';
-import type { ScoredRun } from './scored-run.ts';
+import type { GroupName } from './groups.ts';
+import type { FailureClass, ScoredRun } from './scored-run.ts';
 
 export interface Headline {
   readonly colour: Colour;
@@ -24,6 +25,8 @@ export interface HeadlineFacts {
   readonly isIncomplete: boolean;
   /** Only earlier failures were run, so the runs cannot clear the lock. */
   readonly isRepeat: boolean;
+  /** Of a custom lock: how many questions were not tested. */
+  readonly openQuestions: number;
 }
 
 const NAMES_SHOWN = 3;
@@ -37,52 +40,67 @@ const firstScenarios = (runs: readonly ScoredRun[]): Headline['parts'] => {
   ];
 };
 
-/** A failure is the lock's own unless its result says that every lock of its kind has it. */
-const holdsMistake = ({ result: { mistakes }, word }: ScoredRun): boolean =>
-  mistakes === undefined ? word === 'ACCEPTED' : mistakes.length > 0;
-
 const gapsIn = ({ inGroup, isIncomplete }: HeadlineFacts): string[] => [
   ...(inGroup('unproved').length > 0 ? [`${plural(inGroup('unproved').length, 'run')} proved nothing`] : []),
   ...(isIncomplete ? ['not all runs could be made'] : []),
 ];
 
-const ofCustomLock = (facts: HeadlineFacts): Headline => {
-  const { runs, inGroup, isRepeat } = facts;
-  const share = (some: readonly ScoredRun[]): string => `${some.length} of ${plural(runs.length, 'run')}`;
-  const bugs = inGroup('bugs');
+/** `a`, `a, and b`, `a, b, and c`. */
+const clauses = (all: readonly string[]): string => (all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')}, and ${all.at(-1)}`);
+
+/** The failures that make the command fail, and are not known to be harmless. A run without proof decides the exit code too, so it is named. */
+const ofFailures = (facts: HeadlineFacts, share: (some: readonly ScoredRun[]) => string): Headline | undefined => {
+  const [bugs, unexplained, slow] = [facts.inGroup('bugs'), facts.inGroup('cause-unknown'), facts.inGroup('slow')];
+  const withGaps = (colour: Colour, ...all: string[]): Headline => ({ colour, parts: [clauses([...all, ...gapsIn(facts)])] });
   if (bugs.length > 0) {
     const harm = bugs.some(({ result }) => result.verdict === 'violated') ? 'is not safe' : 'can stop working';
     const isOne =
       new Set(bugs.flatMap(({ mistakes, index }) => (mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`))).size === 1;
-    return { colour: 'red', parts: [`Your lock ${harm}: ${isOne ? 'a bug shows' : 'bugs show'} in ${share(bugs)}`] };
+    const others = unexplained.length > 0 ? [`${unexplained.length} more failed for an unknown cause`] : [];
+    return withGaps('red', `Your lock ${harm}: ${isOne ? 'a bug shows' : 'bugs show'} in ${share(bugs)}`, ...others);
   }
-  if (inGroup('slow').length > 0) return { colour: 'yellow', parts: [`Your lock is too slow in ${share(inGroup('slow'))}`] };
-  const excused = runs.filter((run) => holdsMistake(run) && !lacksPrecaution(run));
-  if (excused.length > 0) {
-    const excuse = excused.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known';
-    return { colour: 'yellow', parts: [`Your lock has ${excuse} bugs, in `, ...firstScenarios(excused)] };
-  }
-  const suspects = runs.filter(({ result }) => result.verdict === 'inconclusive' && findingOf(result) !== undefined);
-  if (suspects.length > 0) return { colour: 'yellow', parts: ['Your lock may have a bug: see ', ...firstScenarios(suspects)] };
+  if (unexplained.length > 0) return withGaps('red', `${share(unexplained)} failed for an unknown cause`);
+  return slow.length > 0 ? withGaps('yellow', `Your lock is too slow in ${share(slow)}`) : undefined;
+};
+
+const ofCustomLock = (facts: HeadlineFacts): Headline => {
+  const { runs, inGroup, isRepeat, openQuestions } = facts;
+  const share = (some: readonly ScoredRun[]): string => `${some.length} of ${plural(runs.length, 'run')}`;
+  const ofClass = (wanted: FailureClass): ScoredRun[] => runs.filter(({ failureClass }) => failureClass === wanted);
+  const failures = ofFailures(facts, share);
+  if (failures) return failures;
+  const excuseOf = (some: readonly ScoredRun[]): string => (some.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known');
+  const [bugs, unexplained] = [ofClass('bug'), ofClass('cause-unknown')];
+  if (bugs.length > 0) return { colour: 'yellow', parts: [`Your lock has ${excuseOf(bugs)} bugs, in `, ...firstScenarios(bugs)] };
+  if (unexplained.length > 0)
+    return {
+      colour: 'yellow',
+      parts: [`Your lock has ${excuseOf(unexplained)} failures of unknown cause, in `, ...firstScenarios(unexplained)],
+    };
+  const suspects = runs.filter(isSuspect);
+  if (suspects.length > 0)
+    return { colour: 'yellow', parts: ['Your lock may have failed in ', ...firstScenarios(suspects), ', but that is not proved'] };
   if (inGroup('known').length > 0) return { colour: 'yellow', parts: [`Your lock is not safe in ${share(inGroup('known'))}, as expected`] };
   if (inGroup('unproved').length === runs.length) return { colour: 'yellow', parts: ['No answer: no run proved anything'] };
-  const limits = [...inGroup('limits'), ...inGroup('accepted').filter((run) => !lacksPrecaution(run))];
-  const precautions = new Set(runs.filter(lacksPrecaution).map(({ result }) => result.precaution)).size;
+  const precautions = new Set(ofClass('precaution').map(({ result }) => result.precaution)).size;
   const reservations = [
     ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
-    ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of lock`] : []),
+    ...(ofClass('limit').length > 0 ? [`${share(ofClass('limit'))} hit a limit of this kind of lock`] : []),
     ...gapsIn(facts),
   ];
-  const subject = isRepeat ? 'these runs' : 'your lock';
-  if (reservations.length > 0) return { colour: 'yellow', parts: [`No bug found in ${subject}, but ${reservations.join(', and ')}`] };
-  if (isRepeat) return { colour: 'green', parts: [`${share(runs)} passed`] };
-  return { colour: 'green', parts: [`Your lock passed ${runs.length === 1 ? 'its only run' : `all ${runs.length} runs`}`] };
+  const all = QUESTION_IDS.length;
+  const open = openQuestions > 0 ? [`${openQuestions} of ${all} questions ${openQuestions === 1 ? 'is' : 'are'} open`] : [];
+  const passed = isRepeat ? `${share(runs)} passed` : `Your lock passed ${runs.length === 1 ? 'its only run' : `all ${runs.length} runs`}`;
+  const start = reservations.length > 0 ? `No bug found in ${isRepeat ? 'these runs' : 'your lock'}` : passed;
+  const but = clauses([...reservations, ...open]);
+  const end = open.length === 0 ? `. All ${all} questions were tested` : '';
+  return { colour: but === '' ? 'green' : 'yellow', parts: [`${start}${but && `, but ${but}`}${end}`] };
 };
 
 const ofAnyLocks = (facts: HeadlineFacts): Headline => {
   const { runs, inGroup } = facts;
   const all = plural(runs.length, 'run');
-  const failed = (['bugs', 'precautions', 'unexpected', 'slow', 'limits'] as const).flatMap(inGroup).length;
+  const failed = (['bugs', 'cause-unknown', 'precautions', 'unexpected', 'slow', 'limits'] as const).flatMap(inGroup).length;
   const gaps = gapsIn(facts);
   if (failed > 0) return { colour: 'red', parts: [[`${failed} of ${all} failed`, ...gaps].join(', and ')] };
   const passed = runs.filter(({ status }) => status === 'passed').length;
@@ -96,7 +114,7 @@ const ofAnyLocks = (facts: HeadlineFacts): Headline => {
 
 /** A single run has its own word. */
 const ofOneRun = ({ result, word, colour, status }: ScoredRun): Headline => {
-  const parts = [result.scenario === '' ? 'Your logs' : { name: titleOf(result) }, `: ${word}`];
+  const parts = [result.scenario === '' ? 'Your logs' : { name: shortTitleOf(result) }, `: ${word}`];
   if (colour !== 'green' || status === 'passed') return { colour: word === 'ACCEPTED' ? 'yellow' : colour, parts };
   return { colour: 'yellow', parts: [...parts, result.asExpected ? ', but the run ended with an error' : ', but a failure was expected'] };
 };

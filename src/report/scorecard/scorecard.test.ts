@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { QUESTION_IDS, QUESTIONS } from '../../model/question.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { breachedRun, FOREIGN_DELETE } from '../breach.fixture.ts';
 import { REPORTS } from '../catalogue.ts';
@@ -25,6 +26,9 @@ const OPEN = own('clock-jump', UNPROVED);
 const LOST = own('crash-restart', { ...UNPROVED, checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUnmet: 1 } }] });
 const NO_MAJORITY = own('node-crash-majority', { verdict: 'unavailable', expected: 'unavailable', mistakes: [] });
 
+const UNEXPLAINED = own('split-brain', { ...FAILED, mistakes: ['mutual-exclusion:split-brain'], causeUnknown: true });
+const SURVIVALS = QUESTION_IDS.map((question) => own(`my-${question}`, { verdict: 'holds', asked: { question } }));
+
 const headline = (runs: readonly RunResult[], failure?: string): string => {
   const card = scorecardOf({ runs, skipped: [], ...(failure !== undefined && { failure }) });
   return `${card.headline.colour}: ${headlineInWords(card.headline)}`;
@@ -32,18 +36,36 @@ const headline = (runs: readonly RunResult[], failure?: string): string => {
 
 describe('the headline', () => {
   it.each([
-    ['green: Your lock passed all 2 runs', [SAFE, NO_MAJORITY]],
+    ['yellow: Your lock passed all 2 runs, but 8 of 8 questions are open', [SAFE, NO_MAJORITY]],
+    ['yellow: Your lock passed all 7 runs, but 1 of 8 questions is open', SURVIVALS.slice(1)],
+    ['green: Your lock passed all 8 runs. All 8 questions were tested', SURVIVALS],
+    ['red: 1 of 2 runs failed for an unknown cause', [UNEXPLAINED, SAFE]],
+    ['red: Your lock is not safe: a bug shows in 1 of 2 runs, and 1 more failed for an unknown cause', [UNEXPLAINED, BUG]],
+    ['yellow: Your lock has accepted failures of unknown cause, in long-work', [{ ...ACCEPTED_BUG, causeUnknown: true as const }, SAFE]],
+    // The exit code of the next three is 3 or 4.
+    ['red: Your lock can stop working: a bug shows in 1 of 2 runs, and 1 run proved nothing', [STALL, OPEN]],
+    ['yellow: Your lock may have failed in latency, but that is not proved', [{ ...STALL, exitCode: 4, failure: 'redis-1 ended' }, SAFE]],
+    ['yellow: No answer: no run proved anything', [{ ...LIMIT, exitCode: 3, expected: 'violated:fencing' }, OPEN]],
     ['red: Your lock is not safe: a bug shows in 2 of 3 runs', [BUG, { ...BUG, scenario: 'late-extend' }, LIMIT]],
     ['red: Your lock is not safe: bugs show in 2 of 2 runs', [STALL, BUG]],
     ['red: Your lock can stop working: a bug shows in 1 of 2 runs', [STALL, SAFE]],
     ['yellow: Your lock is too slow in 1 of 2 runs', [SLOW, SAFE]],
     ['yellow: Your lock has accepted bugs, in long-work', [ACCEPTED_BUG, ACCEPTED_LIMIT, SAFE]],
     ['yellow: Your lock has accepted bugs, in mine', [own('mine', { accepted: 'no reference says whose fault it is' }), SAFE]],
-    ['yellow: Your lock may have a bug: see crash-restart', [LOST, SAFE]],
-    ['yellow: No bug found in your lock, but 2 of 3 runs hit a limit of this kind of lock', [LIMIT, ACCEPTED_LIMIT, SAFE]],
-    ['yellow: No bug found in your lock, but 1 run proved nothing', [OPEN, SAFE]],
-    ['yellow: No bug found in your lock, but it lacks 1 precaution', [LAPSE, { ...LAPSE, scenario: 'latency' }, SAFE]],
-    ['yellow: No bug found in your lock, but it lacks 1 precaution', [{ ...ACCEPTED_BUG, precaution: 'no-renewal' as const }, SAFE]],
+    ['yellow: Your lock may have failed in crash-restart, but that is not proved', [LOST, SAFE]],
+    [
+      'yellow: No bug found in your lock, but 2 of 3 runs hit a limit of this kind of lock, and 6 of 8 questions are open',
+      [LIMIT, ACCEPTED_LIMIT, SAFE],
+    ],
+    ['yellow: No bug found in your lock, but 1 run proved nothing, and 8 of 8 questions are open', [OPEN, SAFE]],
+    [
+      'yellow: No bug found in your lock, but it lacks 1 precaution, and 6 of 8 questions are open',
+      [LAPSE, { ...LAPSE, scenario: 'latency' }, SAFE],
+    ],
+    [
+      'yellow: No bug found in your lock, but it lacks 1 precaution, and 7 of 8 questions are open',
+      [{ ...ACCEPTED_BUG, precaution: 'no-renewal' as const }, SAFE],
+    ],
     ['yellow: No answer: no run proved anything', [OPEN, OPEN]],
     ['green: 2 of 2 runs came out as expected (1 known unsafe)', [result(), result({ lock: 'redlock', verdict: 'holds' })]],
     ['red: 1 of 2 runs failed', [result(FAILED), result({ lock: 'redlock', verdict: 'holds' })]],
@@ -54,12 +76,14 @@ describe('the headline', () => {
   });
 
   it('is not green when runs are missing', () => {
-    expect(headline([SAFE], 'interrupted')).toBe('yellow: No bug found in your lock, but not all runs could be made');
+    expect(headline([SAFE], 'interrupted')).toBe(
+      'yellow: No bug found in your lock, but not all runs could be made, and 8 of 8 questions are open',
+    );
   });
 
   it.each([
-    ['yellow: 2 of 2 runs passed', [SAFE, SAFE]],
-    ['yellow: No bug found in these runs, but 1 of 2 runs hit a limit of this kind of lock', [SAFE, LIMIT]],
+    ['yellow: 2 of 2 runs passed, but 8 of 8 questions are open', [SAFE, SAFE]],
+    ['yellow: No bug found in these runs, but 1 of 2 runs hit a limit of this kind of lock, and 7 of 8 questions are open', [SAFE, LIMIT]],
     ['red: Your lock is not safe: a bug shows in 1 of 2 runs', [SAFE, BUG]],
   ])('does not clear the lock after --last-failed: %s', (words, runs) => {
     const { headline } = scorecardOf({ runs, skipped: [], isRepeat: true });
@@ -71,7 +95,15 @@ describe('the headline', () => {
   it('denies no mistake, whatever other runs there are', () => {
     const others = [SAFE, LIMIT, SLOW, ACCEPTED_LIMIT, OPEN, NO_MAJORITY];
     const expectedBug = own('late-release', { expected: 'violated', mistakes: ['release'] });
-    for (const mistake of [BUG, STALL, ACCEPTED_BUG, { ...ACCEPTED_BUG, exitCode: 4, failure: 'redis-1 ended' }, expectedBug, LOST])
+    for (const mistake of [
+      BUG,
+      STALL,
+      UNEXPLAINED,
+      ACCEPTED_BUG,
+      { ...ACCEPTED_BUG, exitCode: 4, failure: 'redis-1 ended' },
+      expectedBug,
+      LOST,
+    ])
       for (const other of others) expect(headline([other, mistake])).not.toMatch(/^green|No bug|No answer|passed/);
   });
 });
@@ -116,6 +148,60 @@ it.each(['terminal', 'html', 'markdown', 'junit', 'github', 'json'])(
     expect(text).toMatch(/Limits of every lock on Sentinel|"limits": \[\s+\{\s+"scenarios": \[\s+"failover"/);
   },
 );
+
+/** The text of a report, without the page's styles and scripts, and without line breaks. */
+const wordsOf = async (format: string, runs: readonly RunResult[]): Promise<string> =>
+  (await renderedAs(format, runs)).replaceAll(/<(style|script)>.*?<\/\1>/gs, '').replaceAll(/\s+/g, ' ');
+
+describe.each(['terminal', 'html', 'markdown', 'junit', 'github'])('the %s report', (format) => {
+  it.each([1, 2])('of %i runs calls a failure of unknown cause no bug, and gives no advice', async (count) => {
+    const text = await wordsOf(format, [{ ...UNEXPLAINED, advice: 'Renew.' }, SAFE].slice(0, count));
+    expect(text).toMatch(/cause unknown/i);
+    expect(text).not.toMatch(/\bbugs?\b|It admits|Renew\.|To change|Which lock/i);
+  });
+
+  it.each([1, 2])('of %i runs says if only the key was judged', async (count) => {
+    const runs = (witness: 'log' | 'requests') => [LIMIT, SAFE].slice(0, count).map((run) => ({ ...run, witness }));
+    expect(await wordsOf(format, runs('requests'))).toContain('Only the key was judged, not the work');
+    expect(await wordsOf(format, runs('log'))).not.toContain('Only the key');
+  });
+});
+
+it.each(['terminal', 'html', 'markdown', 'json'])('has the questions in the %s report', async (format) => {
+  const text = await wordsOf(format, [LIMIT, SAFE]);
+  for (const words of [...Object.values(QUESTIONS), 'not tested', 'needs --on single']) expect(text).toContain(words);
+});
+
+it('marks a failure of unknown cause among the bugs of the JSON document', async () => {
+  const { groups, questions } = JSON.parse(await renderedAs('json', [UNEXPLAINED, BUG]));
+  expect(groups.bugs).toEqual([
+    { name: 'release', title: expect.any(String), advice: [], scenarios: ['late-release'], runs: [1] },
+    {
+      name: 'mutual-exclusion:split-brain',
+      title: 'Holders overlap',
+      advice: [],
+      causeUnknown: true,
+      scenarios: ['split-brain'],
+      runs: [0],
+    },
+  ]);
+  expect(questions).toContainEqual(
+    expect.objectContaining({ lock: 'python worker.py', id: 'failover', outcome: 'cause-unknown', runs: [0] }),
+  );
+});
+
+it('draws nothing red for a limit or a missing precaution, on a page of one run too', async () => {
+  for (const runs of [[LIMIT, LAPSE], [LIMIT], [LAPSE]]) expect(await wordsOf('html', runs)).not.toMatch(/class="[^"]*\bred\b/);
+  expect(await wordsOf('html', [BUG, LIMIT])).toMatch(/class="word red">NOT SAFE/);
+});
+
+it('shortens a long command for people, and not for programs', async () => {
+  const lock = 'sh -c ./app migrate --url postgres://localhost/app; exec ./app serve';
+  const runs = [BUG, SAFE].map((run) => ({ ...run, lock }));
+  for (const format of ['terminal', 'markdown', 'github']) expect(await wordsOf(format, runs)).not.toContain('migrate');
+  expect(await wordsOf('junit', runs)).toContain(`name="baseline on ${lock}"`);
+  expect(await wordsOf('json', runs)).toContain(`"lock": "${lock}"`);
+});
 
 describe.each(['terminal', 'html', 'markdown', 'junit'])('the %s report', (format) => {
   it.each([

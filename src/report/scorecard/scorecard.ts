@@ -1,11 +1,15 @@
 /** The scorecard: the answer of a command, and its runs in groups. The terminal, the page and Markdown all render this one value. */
 
 import { grouped } from '../../model/grouped.ts';
+import { QUESTION_IDS } from '../../model/question.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isCustomLock, serversInWords } from '../outcome/limits.ts';
+import { witnessInWords } from '../outcome/run-in-words.ts';
 import type { VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs, SkippedRun } from '../report.ts';
-import { type Entry, entriesByMistake } from './entries.ts';
+import { shortLockName } from '../text/lock-name.ts';
+import { type Answer, answersOf } from './answers.ts';
+import { type Entry, entriesByMistake, scenariosOf } from './entries.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { type ScoredRun, scoredRun } from './scored-run.ts';
@@ -21,8 +25,14 @@ export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour'
 
 export interface Scorecard {
   readonly headline: Headline;
+  /** Sentences below the headline, on what these runs cannot show. */
+  readonly scope: { readonly witness: readonly string[]; readonly questions: readonly string[] };
+  /** Of one custom lock: the answer to each question. Otherwise empty. */
+  readonly answers: readonly Answer[];
+  /** The answers, and a row for the other scenarios. Empty for a single scenario, where `scope` says enough. */
+  readonly table: readonly Answer[];
   /** Absent unless all runs are of one lock. */
-  readonly lock?: { readonly name: string; readonly isCustom: boolean };
+  readonly lock?: { readonly name: string; readonly shortName: string; readonly isCustom: boolean };
   /** Such as `one Redis and Sentinel`. Empty for logs. */
   readonly servers: string;
   /** Only groups that have runs. */
@@ -45,18 +55,33 @@ const groupOf = ({ name, label, colour, needsAction, meaning, ...definition }: G
   return { name, label, colour, needsAction, ...texts, entries, runs };
 };
 
+const askedInWords = (answers: readonly Answer[]): string => {
+  const asked = answers.find(({ outcome }) => outcome !== 'not-tested');
+  const all = QUESTION_IDS.length;
+  const open = asked
+    ? `${all - 1} of ${all} questions are open: this run asks only what happens if ${asked.question}`
+    : `All ${all} questions are open, such as what happens if the holder dies`;
+  return `${open}. Run all scenarios for the full answer.`;
+};
+
 export const scorecardOf = ({ runs: results, skipped, failure, isRepeat }: Omit<Runs, 'version'>): Scorecard => {
   const runs = results.map(scoredRun);
   const members = grouped(runs, (run) => GROUPS.find(({ fits }) => fits(run))?.name ?? 'safe');
   const inGroup = (name: GroupName): readonly ScoredRun[] => members.get(name) ?? [];
   const [first] = results;
   const isOneLock = first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
+  const isIncomplete = failure !== undefined;
+  const { answers = [], others } = isOneLock && isCustomLock(first) ? answersOf({ runs, skipped, isIncomplete }) : {};
+  const openQuestions = answers.filter(({ outcome }) => outcome === 'not-tested').length;
+  const isAlone = runs.length + skipped.length === 1;
+  const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
+  const needsScope = answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
   return {
-    headline: headlineOf(
-      { runs, inGroup, isIncomplete: failure !== undefined, isRepeat: isRepeat === true },
-      runs.length + skipped.length === 1,
-    ),
-    ...(isOneLock && { lock: { name: first.lock, isCustom: isCustomLock(first) } }),
+    headline: headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
+    scope: { witness: witnessInWords(results), questions: needsScope ? [askedInWords(answers)] : [] },
+    answers,
+    table: isOneScenario ? [] : [...answers, ...(others ? [others] : [])],
+    ...(isOneLock && { lock: { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) } }),
     servers: serversInWords(results),
     groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) => groupOf(definition, inGroup(definition.name))),
     skipped,

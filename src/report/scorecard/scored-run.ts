@@ -1,18 +1,26 @@
 /** One run as a scorecard shows it: its word, its sign, and the reason in a sentence or two. */
+import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
+import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { findingOf } from '../outcome/open-finding.ts';
 import { type Mistake, mistakeInWords, mistakesOf } from '../outcome/own-mistakes.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, hitsLimit, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
 
+/** Whose fault a failure of a custom lock is, the worst first. */
+export const FAILURE_CLASSES = ['bug', 'cause-unknown', 'too-slow', 'precaution', 'limit'] as const;
+export type FailureClass = (typeof FAILURE_CLASSES)[number];
+
 export interface ScoredRun {
   readonly result: RunResult;
   /** Its place among the runs of the command. */
   readonly index: number;
   readonly word: VerdictWord;
+  /** Absent unless a custom lock failed. The failure may be accepted or expected. */
+  readonly failureClass?: FailureClass;
+  /** A limit or a missing precaution is never red. */
   readonly colour: Colour;
   readonly status: TestStatus;
   readonly why: string;
@@ -45,15 +53,33 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
 export const classInWords = (result: RunResult, mistakes: readonly Mistake[]): string[] =>
   hitsLimit(result) ? [`${limitsInWords([result])}: ${result.scenario}. ${LIMIT_IN_WORDS}`] : mistakes.flatMap(mistakeInWords);
 
+/**
+ * A violation is real even in a run that an error cut short, but a standstill is not. A run that lacks an expected violation proves nothing. So
+ * a failure always has the exit code of one, unless an error has a code that comes first.
+ */
+export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean =>
+  !asExpected && (verdict === 'violated' ? exitCode !== EXIT.inconclusive : verdict === 'unavailable' && exitCode === EXIT.unavailable);
+
+const failureClassOf = (result: RunResult, word: VerdictWord, mistakes: readonly Mistake[]): FailureClass | undefined => {
+  const isTolerated = word === 'KNOWN UNSAFE' || (word === 'ACCEPTED' && ['violated', 'unavailable'].includes(result.verdict));
+  if (!isCustomLock(result) || !(hasFailed(result) || isTolerated)) return undefined;
+  if (word === 'TOO SLOW') return 'too-slow';
+  if (failsForEveryLockOfItsKind(result)) return 'limit';
+  return mistakes[0]?.kind ?? (word === 'KNOWN UNSAFE' && !result.mistakes ? 'cause-unknown' : 'bug');
+};
+
 export const scoredRun = (result: RunResult, index: number): ScoredRun => {
   const word = verdictWord(result);
   const mistakes = word === 'TOO SLOW' ? [] : mistakesOf(result);
   const why = mistakes[0]?.text ?? whyOf(result, word);
+  const failureClass = failureClassOf(result, word, mistakes);
+  const isNoBug = word === 'NOT SAFE' && (failureClass === 'limit' || failureClass === 'precaution');
   return {
     result,
     index,
     word,
-    colour: VERDICT_COLOURS[word],
+    ...(failureClass && { failureClass }),
+    colour: isNoBug ? 'yellow' : VERDICT_COLOURS[word],
     status: testStatusOf(result),
     why: result.accepted === undefined ? why : `${result.accepted}. ${why}`,
     mistakes,

@@ -4,7 +4,7 @@ import { duration, plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { titleOf } from '../outcome/run-in-words.ts';
+import { shortTitleOf } from '../outcome/run-in-words.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Progress } from './progress.ts';
@@ -66,7 +66,7 @@ export class BatchProgress implements Disposable {
   #skip(entry: Entry, result: RunResult): void {
     this.#entries.delete(entry);
     this.#skipped += 1;
-    if (this.#overall) this.#progress.log(`${titleOf(result)}: skipped, which leaves ${plural(this.#entries.size, 'run')} in all`);
+    if (this.#overall) this.#progress.log(`${shortTitleOf(result)}: skipped, which leaves ${plural(this.#entries.size, 'run')} in all`);
   }
 
   #finish(entry: Entry, result: RunResult): void {
@@ -80,7 +80,7 @@ export class BatchProgress implements Disposable {
     if (!this.#overall) return;
     const outcome = `${verdictWord(result)} in ${duration(took)}`;
     const rest = [...this.#timeLeft(), ...(this.#failed.length > 0 ? [`${this.#failed.length} failed so far`] : [])];
-    this.#progress.log(`[${this.#count()}] ${titleOf(result)}: ${outcome}${rest.length > 0 ? ` (${rest.join(', ')})` : ''}`);
+    this.#progress.log(`[${this.#count()}] ${shortTitleOf(result)}: ${outcome}${rest.length > 0 ? ` (${rest.join(', ')})` : ''}`);
   }
 
   #count(): string {

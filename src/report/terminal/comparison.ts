@@ -2,6 +2,7 @@
 import { grouped } from '../../model/grouped.ts';
 import { hitsLimit } from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
+import { answersOf } from '../scorecard/answers.ts';
 import { entriesByMistake, scenariosOf } from '../scorecard/entries.ts';
 import { type ScoredRun, scoredRun } from '../scorecard/scored-run.ts';
 import { padTo, widthOf } from '../text/columns.ts';
@@ -9,7 +10,7 @@ import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 const GAP = '  ';
-const KINDS = { bug: 'Bug', precaution: 'Missing precaution' } as const;
+const KINDS = { bug: 'Bug', precaution: 'Missing precaution', 'cause-unknown': 'Failed, cause unknown' } as const;
 
 interface Cell {
   readonly text: string;
@@ -42,6 +43,7 @@ export const renderComparison = ({ runs: results, skipped }: Pick<Runs, 'runs' |
     ...locks.map((lock, index) => [
       ` ${style.bold(style.text(isNumbered ? `(${index + 1}) ${lock}` : lock))}`,
       ...mistakeLines(runsOf(lock), style),
+      ...openLines(runsOf(lock), style),
     ]),
     [` ${style.dim('Proofs and advice for every run: npx redlock-chaos report --open')}`],
   ];
@@ -55,6 +57,11 @@ const drawTable = (rows: readonly (readonly Cell[])[]): string[] => {
   const widths = widthsOf(rows);
   const padded = (text: string, column: number) => (column === widths.length - 1 ? text : padTo(text, widths[column] ?? 0));
   return rows.map((row) => `   ${row.map(({ text, paint }, column) => paint(padded(text, column))).join(GAP)}`);
+};
+
+const openLines = (runs: readonly ScoredRun[], style: Style): string[] => {
+  const open = answersOf({ runs, skipped: [], isIncomplete: false }).answers.filter(({ outcome }) => outcome === 'not-tested');
+  return open.length === 0 ? [] : wrap(`Not tested: ${open.map(({ question }) => question).join('; ')}.`, style.width, '   ');
 };
 
 const mistakeLines = (runs: readonly ScoredRun[], style: Style): string[] => {

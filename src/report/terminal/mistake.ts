@@ -16,7 +16,7 @@ export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title'> {
 
 /** The scenarios stand at the right edge, or below if they do not fit. */
 const heading = ({ kind, title, scenarios = [] }: DrawnMistake, style: Style): string[] => {
-  const sign = kind === 'bug' ? style.red(style.fail) : style.yellow('!');
+  const sign = kind === 'precaution' ? style.yellow('!') : style.red(style.fail);
   const names = style.text(scenarios.join(', '));
   const [first = '', ...more] = wrap(style.text(title), style.width - 3, '');
   const gap = style.width - 3 - widthOf(first) - widthOf(names);

@@ -25,7 +25,7 @@ const BAD = result({
   inShort: 'c3 got the lock while c1 had it. redis-7 became the primary without the key.',
 });
 
-const OF_ITS_KIND = { ...BAD, scenario: 'crash-restart', mistakes: [] };
+const OF_ITS_KIND = { ...BAD, scenario: 'split-brain', mistakes: [] };
 const card = (runs: readonly RunResult[], verbose = false): string =>
   renderScorecard(scorecardOf({ runs, skipped: [] }), { verbose }, PLAIN);
 
@@ -38,7 +38,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
     "
      Your lock: python worker.py   on Sentinel, wanted by processes c1, c2, ...
 
-     Your lock is not safe: a bug shows in 2 of 7 runs
+     Your lock is not safe: a bug shows in 2 of 7 runs, and 1 run proved nothing
 
      Bugs in your lock
      ✗ It deletes another holder's key                           delayed-release, late-release
@@ -56,13 +56,21 @@ it('begins with what is wrong with this lock, and what to change', () => {
      Nothing was proved here
      ? latency  INCONCLUSIVE  The lock was never wanted by two at once.
 
-     Limits of every lock on Sentinel: crash-restart
-       This is no sign of a bug in your code: even a correct lock of this kind can fail here.
-     Safe: baseline
-     Skipped: even-quorum
-     --verbose explains these too.
-
-     Further scenarios, such as cut-off-holder, need --on single: run that too.
+     What if
+     ! the work outlasts the lease  missing precaution: holders overlap in long-work
+     – the holder dies              not tested: needs --on single
+     ✗ the holder is paused         bug: a holder's key is removed or changed in late-release
+     – the holder is cut off        not tested: needs --on single
+     ✗ a request is slow or lost    bug: a holder's key is removed or changed in
+                                    delayed-release; missing precaution: holders overlap in
+                                    latency (1 without proof, 1 skipped)
+     – a server restarts            not tested: needs --on single
+     ! the servers fail over        limit: holders overlap in split-brain
+     – a clock jumps                not tested: needs --on single
+     ✓ other scenarios              passed: baseline
+       A limit is no sign of a bug in your code: even a correct lock of this kind can fail
+       there.
+       --verbose explains each run.
 
      Where no lock of this kind is safe, use a fencing token that the resource checks, or a
      lock on a consensus system.
@@ -80,10 +88,10 @@ it('begins with what is wrong with this lock, and what to change', () => {
 
 it('finds no bug in a correct lock, and explains on demand what no such lock survives', () => {
   expect(card([SAFE, OF_ITS_KIND])).toMatch(
-    /No bug found in your lock, but 1 of 2 runs hit a limit of this kind of lock\n\n Limits of every lock on Sentinel: crash-restart\n {3}This is no sign of a bug in your code.*\n Safe: baseline\n/,
+    /No bug found in your lock, but 1 of 2 runs hit a limit.*! the servers fail over +limit: holders overlap in split-brain\n.*A limit is no sign of a bug/s,
   );
   expect(card([SAFE, OF_ITS_KIND])).not.toContain('NOT SAFE');
-  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*no sign of a bug.*\n ✗ crash-restart {2}NOT SAFE {2}c3 got the lock/);
+  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*no sign of a bug.*\n ✗ split-brain {2}NOT SAFE {2}c3 got the lock/);
 });
 
 it('prints the options that accept the limits, once no bug is left that they would accept too', () => {
@@ -102,8 +110,13 @@ it.each([
   expect(text).not.toContain('--baseline');
 });
 
-it('says after a single repeated run that it is not the full answer', () => {
-  expect(renderConclusion({ runs: [SAFE], skipped: [] }, {}, PLAIN)).toBe('');
+it('says after a single run that it is not the full answer', () => {
+  const after = (run: RunResult): string => renderConclusion({ runs: [run], skipped: [] }, {}, { ...PLAIN, width: 110 });
+  expect(after(SAFE)).toContain('All 8 questions are open');
+  expect(after({ ...SAFE, scenario: 'pause-holder' })).toContain(
+    '7 of 8 questions are open: this run asks only what happens if the holder is paused.',
+  );
+  expect([after(BAD), after({ ...SAFE, lock: 'sentinel' })]).toEqual(['', '']);
   expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain('Only earlier failures were repeated');
 });
 
@@ -117,7 +130,7 @@ it('lists a run with two bugs under both', () => {
   const renewal = { ...FOREIGN_DELETE, name: 'release:foreign-renewal' } as const;
   const text = card([breachedRun('late-extend', FOREIGN_DELETE, renewal), breachedRun('late-release', FOREIGN_DELETE)]);
   expect(text).toContain('bugs show in 2 of 2 runs');
-  expect(text.match(/✗.*/g)?.map((line) => line.replace(/ +/g, ' '))).toEqual([
+  expect(text.match(/✗ It.*/g)?.map((line) => line.replace(/ +/g, ' '))).toEqual([
     "✗ It deletes another holder's key late-extend, late-release",
     "✗ It prolongs another holder's key late-extend",
   ]);
@@ -129,14 +142,14 @@ it('recommends no consensus system to a lock on etcd', () => {
 
 it('what is accepted is no danger, and says why', () => {
   const accepted = { ...BAD, asExpected: true, exitCode: 0, accepted: 'jobs are idempotent' };
-  expect(card([accepted, SAFE])).toMatch(/Accepted: failover \(jobs are idempotent\)\n/);
+  expect(card([accepted, SAFE])).toMatch(/bug, accepted: holders overlap in failover \(jobs are\s+idempotent\)\n/);
   expect(card([accepted, SAFE], true)).toMatch(/✓ failover +ACCEPTED +jobs are idempotent\. c3 got the lock/);
 });
 
 it('a failure that was expected is neither accepted nor fine', () => {
   const known = { ...BAD, expected: 'violated', asExpected: true, exitCode: 0, mistakes: ['mutual-exclusion:split-brain'] };
   const text = card([known, SAFE]);
-  expect(text).toMatch(/ Your lock has known bugs, in failover\n\n Known unsafe: failover\n Safe: baseline\n/);
+  expect(text).toMatch(/ Your lock has known bugs, in failover\n.*! the servers fail over +bug, expected: .*passed: baseline\n/s);
   expect(text).not.toMatch(/Nothing is wrong|Accepted/);
 });
 
@@ -186,13 +199,12 @@ it('explains a bug by its own finding, and not by an overlap that every lock has
   expect(card([{ ...BAD, mistakes: ['release'], checks }])).toContain("NOT SAFE  c1 deleted c2's key.");
 });
 
-it.each([
-  ['sentinel', true],
-  ['cluster', true],
-  ['single', false],
-  ['etcd', false],
-])('points from %s to the scenarios that need one Redis: %s', (topology, isShown) => {
-  expect(card([{ ...SAFE, topology }]).includes('need --on single')).toBe(isShown);
+it.each([60, 80, 100])('keeps the table of questions within %i columns', (width) => {
+  const skipped = [{ ...LOCK, scenario: 'long-work', reason: `long-work needs ${'much '.repeat(40)}` }];
+  const text = renderScorecard(scorecardOf({ runs: [SAFE, OF_ITS_KIND], skipped }), {}, { ...PLAIN, width });
+  const [table = ''] = text.slice(text.indexOf(' What if')).split('\n\n');
+  expect(table).toContain('long-work needs much');
+  expect(table.split('\n').filter((line) => line.length > width)).toEqual([]);
 });
 
 it('marks a scenario that fails by chance, unless the lock has a mistake of its own there', () => {
@@ -202,10 +214,10 @@ it('marks a scenario that fails by chance, unless the lock has a mistake of its 
       { verbose, occasional: new Set(['switch']) },
       { ...PLAIN, width: 200 },
     );
-  expect(shown(SAFE)).toContain('Safe: baseline, switch (fails only in some runs)\n');
-  expect(shown(OF_ITS_KIND)).toContain('on Sentinel: switch (fails only in some runs)\n');
-  expect(shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' })).toContain(
-    'Accepted: switch (fails only in some runs; a grant is lost)',
+  expect(shown(SAFE)).toContain('passed: baseline, switch (fails only in some runs)\n');
+  expect(shown(OF_ITS_KIND)).toContain('limit: holders overlap in switch (fails only in some runs).');
+  expect(shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' })).toMatch(
+    /limit, accepted: holders overlap in switch \(fails only in some runs\) \(a\s+grant\s+is\s+lost\)/,
   );
   expect(shown(OF_ITS_KIND, true)).toMatch(/only\s+in\s+some\s+runs/);
   expect(shown({ ...BAD, mistakes: ['release'] })).not.toContain('some runs');

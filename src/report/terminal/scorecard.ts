@@ -1,4 +1,4 @@
-/** The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the names of the other runs. */
+/** The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the table of questions. */
 import { basename } from 'node:path';
 import type { TestStatus } from '../outcome/test-status.ts';
 import type { SkippedRun } from '../report.ts';
@@ -9,6 +9,7 @@ import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo, widthOf } from '../text/columns.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
+import { drawAnswers } from './answers.ts';
 import { drawMistake } from './mistake.ts';
 
 export interface ScorecardOptions {
@@ -32,28 +33,16 @@ export const renderScorecard = (
   const { lock, servers, groups, skipped } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
-  const folded = groups.filter((group) => !isExplained(group));
   const first = groups.flatMap(({ runs }) => runs).find(({ status }) => !keepsOnlyFailed || status !== 'passed');
   const sections = [
-    [` ${style.bold(`Your lock: ${style.text(lock?.name ?? '')}`)}   ${style.dim(`on ${servers}, wanted by processes c1, c2, ...`)}`],
+    [` ${style.bold(`Your lock: ${style.text(lock?.shortName ?? '')}`)}   ${style.dim(`on ${servers}, wanted by processes c1, c2, ...`)}`],
     headlineLines(card, style),
     ...groups.filter(isExplained).map((group) => explainedGroup(group, { occasional, verbose }, style)),
-    verbose
-      ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim))
-      : [
-          ...folded.flatMap((group) => [
-            ...titledList(
-              group.title,
-              group.runs.map((run) => nameWithNotes(run, occasional)),
-              style[group.colour],
-              style,
-            ),
-            ...meaningLines(group, style),
-          ]),
-          ...titledList('Skipped', [...new Set(skipped.map(({ scenario }) => scenario))], style.dim, style),
-          ...(folded.length + skipped.length > 0 ? [` ${style.dim('--verbose explains these too.')}`] : []),
-        ],
-    furtherScenarios(groups, style),
+    [
+      ...drawAnswers(card, style, (run) => (isByChance(run, occasional) ? ' (fails only in some runs)' : '')),
+      ...(verbose ? [] : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
+    ],
+    verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
     hasAccepted ? [] : nextStep(groups, isPartial, style),
     [
       ...helpFor(groups, !hasAccepted && !isPartial, style).flatMap((text) => wrap(text, style.width, ' ')),
@@ -69,30 +58,21 @@ export const renderScorecard = (
   return `\n${sections.flatMap((lines) => (lines.length > 0 ? [lines.join('\n')] : [])).join('\n\n')}\n\n`;
 };
 
-export const headlineLines = ({ headline }: Scorecard, style: Style): string[] =>
-  wrap(style.text(headlineInWords(headline)), style.width - 1, '').map((line) => ` ${style.bold(style[headline.colour](line))}`);
+export const headlineLines = ({ headline, scope }: Scorecard, style: Style): string[] => [
+  ...wrap(style.text(headlineInWords(headline)), style.width - 1, '').map((line) => ` ${style.bold(style[headline.colour](line))}`),
+  ...scope.witness.flatMap((text) => wrap(text, style.width, ' ')),
+];
 
 /** A mistake of the lock itself is not down to chance, and a run without an answer shows nothing. */
 const isByChance = ({ result: { scenario, verdict, mistakes = [] } }: ScoredRun, occasional: ReadonlySet<string>): boolean =>
   occasional.has(scenario) && mistakes.length === 0 && (verdict === 'holds' || verdict === 'violated');
 
-const nameWithNotes = (run: ScoredRun, occasional: ReadonlySet<string>): string => {
-  const { scenario, accepted } = run.result;
-  const notes = [...(isByChance(run, occasional) ? ['fails only in some runs'] : []), ...(accepted === undefined ? [] : [accepted])];
-  return notes.length === 0 ? scenario : `${scenario} (${notes.join('; ')})`;
-};
-
-/** Scenarios without a story for these servers are in no list, although they can find bugs in the same lock. */
-const furtherScenarios = (groups: readonly Group[], style: Style): string[] =>
-  groups.some(({ runs }) => runs.some(({ result: { topology } }) => topology === 'sentinel' || topology === 'cluster'))
-    ? wrap('Further scenarios, such as cut-off-holder, need --on single: run that too.', style.width, ' ')
-    : [];
-
-const titledList = (title: string, names: readonly string[], paint: (text: string) => string, style: Style): string[] => {
-  if (names.length === 0) return [];
-  const [head = '', ...more] = wrap(style.text(`${title}: ${names.join(', ')}`), style.width, '   ');
-  return [` ${paint(head.slice(3, 3 + title.length))}${head.slice(3 + title.length)}`, ...more];
-};
+const footnotes = ({ groups, skipped }: Scorecard): string[] => [
+  ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit'))
+    ? ['A limit is no sign of a bug in your code: even a correct lock of this kind can fail there.']
+    : []),
+  ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction) ? ['--verbose explains each run.'] : []),
+];
 
 const meaningLines = ({ meaning }: Group, style: Style): string[] =>
   meaning === undefined ? [] : wrap(meaning, style.width, '   ').map(style.dim);
@@ -130,7 +110,8 @@ const explainedGroup = (
 
 /** A baseline would accept the lock's own failures too, so it is offered only when none is left. */
 const hasOnlyLimits = (groups: readonly Group[]): boolean =>
-  groups.some(({ name }) => name === 'limits') && !groups.some(({ name }) => name === 'bugs' || name === 'precautions' || name === 'slow');
+  groups.some(({ name }) => name === 'limits') &&
+  !groups.some(({ name }) => ['bugs', 'cause-unknown', 'precautions', 'slow'].includes(name));
 
 const RUN_ALL_FIRST = 'Next, run all scenarios: only some were run here, and others may fail too. Accept the limits after that full run.';
 
@@ -152,7 +133,7 @@ const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style
   return [
     ...groups.flatMap(({ advice }) => advice ?? []),
     ...(hasNoRemedy ? [`Which lock to use: ${style.page('which-lock.md')}`] : []),
-    ...(offersBaseline && (hasNoRemedy || has('precautions')) && !hasOnlyLimits(groups)
+    ...(offersBaseline && (hasNoRemedy || has('precautions') || has('cause-unknown')) && !hasOnlyLimits(groups)
       ? [`How to accept known failures, so that the exit code is 0: ${style.page('ci.md')}`]
       : []),
     ...(has('unproved') ? [`What to do where nothing was proved: ${style.page('inconclusive.md')}`] : []),

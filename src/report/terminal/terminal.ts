@@ -3,11 +3,13 @@ import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
-import { isCustomLock, LIMIT_IN_WORDS } from '../outcome/limits.ts';
+import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS } from '../outcome/limits.ts';
 import { mistakesOf } from '../outcome/own-mistakes.ts';
+import { witnessInWords } from '../outcome/run-in-words.ts';
 import { hitsLimit, isKnownBroken, VERDICT_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
+import { shortLockName } from '../text/lock-name.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { timelineOf } from '../timeline/excerpt.ts';
@@ -36,7 +38,7 @@ export const renderTerminal = (
     titled('FIGURES', drawFigures(result.checks, style), style),
     titled(
       'WHY',
-      paragraphs([...result.outcome, ...(hitsLimit(result) ? [LIMIT_IN_WORDS] : []), ...lockAdvice(result, style)], style),
+      paragraphs([...result.outcome, ...classLines(result), ...witnessInWords([result]), ...lockAdvice(result, style)], style),
       style,
     ),
     mistakeLines(result, style),
@@ -74,9 +76,13 @@ const firstDoubts = (doubts: readonly string[]): readonly string[] =>
     ? doubts
     : [...doubts.slice(0, DOUBTS_SHOWN), `And ${plural(doubts.length - DOUBTS_SHOWN, 'more doubt')}: see --json.`];
 
+const classLines = (result: RunResult): string[] =>
+  result.causeUnknown && isCustomLock(result) ? [CAUSE_UNKNOWN_IN_WORDS] : hitsLimit(result) ? [LIMIT_IN_WORDS] : [];
+
 /** Empty for a history from another tool: its lock is not known. */
 const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
-  if (!['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) || result.lock === '' || isKnownBroken(result)) return [];
+  if (!['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) || result.lock === '' || isKnownBroken(result) || result.causeUnknown)
+    return [];
   const hasAdvice = isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
   return hasAdvice ? [] : [`Which lock to use instead: ${style.page('which-lock.md')}`];
 };
@@ -99,7 +105,7 @@ const paragraphs = (sentences: readonly string[], style: Style): string[] =>
 
 /** The seed stands at the right edge, or below if it does not fit. */
 const header = ({ scenario, lock, seed, infra }: RunResult, style: Style): string[] => {
-  const story = lock === '' ? 'check' : `${style.text(scenario)} ${style.times} ${style.text(lock)}`;
+  const story = lock === '' ? 'check' : `${style.text(scenario)} ${style.times} ${style.text(shortLockName(lock))}`;
   const left = cutTo(`redlock-chaos  ${story}`, style.width - 1);
   const right = lock === '' ? '' : cutTo(style.text(`${infra}  seed ${seed}`), style.width - 1);
   const gap = style.width - 1 - widthOf(left) - widthOf(right);

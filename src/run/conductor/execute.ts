@@ -2,6 +2,7 @@
 
 import { checkHistory } from '../../judge/check-history.ts';
 import { BypassError } from '../../model/errors.ts';
+import { askedBy } from '../../model/question.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, millis, type Nanos, newOrigin } from '../../model/time.ts';
@@ -117,6 +118,8 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
 
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
   const { phases, versions, images } = conductor.details;
+  // The scenario's own story: adapting it to a lock may remove what shows its question.
+  const asked = askedBy(plan.scenario.stories[plan.topology] ?? plan.story, plan.topology);
   const result: RunResult = {
     scenario: plan.scenario.name,
     lock: plan.lock.name,
@@ -124,6 +127,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     infra,
     seed,
     ...(trial !== undefined && { trial }),
+    ...(asked && { asked }),
     ...outcomeOf(judged, runErrors, removalErrors, folder.logs),
     phases: [...phases, checks, removal],
     versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },

@@ -4,8 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
-import { can, TOPOLOGY_KINDS, type TopologyKind, topologyInWords } from '../../model/topology.ts';
-import { LAYOUTS } from '../../servers/layouts.ts';
+import { isSameKindOfServer, TOPOLOGY_KINDS, type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { supportedByServers } from './fit/abilities.ts';
 
 interface ChosenStory {
@@ -20,12 +19,9 @@ export const OWN_SERVERS_HINT = "Name your own lock and its servers: --server 'C
 
 const anyOf = (topologies: readonly string[]): string => topologies.map(topologyInWords).join(' or ');
 
-const isSameKind = (one: TopologyKind, other: TopologyKind): boolean =>
-  (can(one, 'redis') && can(other, 'redis')) || LAYOUTS.some(({ arrangements }) => one in arrangements && other in arrangements);
-
 /** The scenario's arrangements of the kind of server that a custom lock uses, the simplest first. */
 const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition): TopologyKind[] =>
-  customLock ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKind(kind, customLock.on)) : [];
+  customLock ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKindOfServer(kind, customLock.on)) : [];
 
 /** What the servers of a custom lock lack for the scenario and which to use instead, or else the built-in locks that fit it. */
 const hintFor = ({ name, stories }: Scenario, lock: LockDefinition, nearest: TopologyKind | undefined): string => {

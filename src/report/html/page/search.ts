@@ -16,6 +16,7 @@ export const addSearch = (): void => {
     };
     hideUnless('.group .run, #skipped', matches);
     hideUnless('.group .card, .group', (parent) => parent.querySelector('.run:not([hidden])') !== null);
+    hideUnless('#questions', () => field.value.trim() === '');
     nothing.hidden = document.querySelector(':is(.group, #skipped):not([hidden])') !== null;
   });
   document.querySelector('.top')?.append(field);

@@ -1,0 +1,79 @@
+import { expect, it } from 'vitest';
+import type { QuestionId } from '../../model/question.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import type { SkippedRun } from '../report.ts';
+import { check, result } from '../result.fixture.ts';
+import { answersOf, partsInWords } from './answers.ts';
+import { scoredRun } from './scored-run.ts';
+
+const LOCK = 'python worker.py';
+const passed = (scenario: string, more: Partial<RunResult> = {}): RunResult =>
+  result({ lock: LOCK, scenario, topology: 'single', verdict: 'holds', expected: 'holds', checks: [], ...more });
+const failed = (scenario: string, more: Partial<RunResult>): RunResult =>
+  passed(scenario, { verdict: 'violated', asExpected: false, exitCode: 1, checks: [check('mutual-exclusion', 'fail', '', '')], ...more });
+const unproved = (scenario: string, more: Partial<RunResult> = {}): RunResult =>
+  passed(scenario, { verdict: 'inconclusive', asExpected: false, exitCode: 3, ...more });
+const skip = (scenario: string, more: Partial<SkippedRun> = {}): SkippedRun => ({
+  scenario,
+  lock: LOCK,
+  reason: `${scenario} needs renewal`,
+  ...more,
+});
+const LOST = { checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUnmet: 1 } }] };
+
+it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
+  ['survives: clock-jump', 'clock-jump', [passed('clock-jump')]],
+  [
+    'survives: aof-restart. No proof: crash-restart. Skipped: aof-slow-disk',
+    'server-restart',
+    [passed('aof-restart'), unproved('crash-restart')],
+    [skip('aof-slow-disk')],
+  ],
+  ['survives: aof-restart. Not run: crash-restart, aof-slow-disk', 'server-restart', [passed('aof-restart')]],
+  ['survives: mine', 'failover', [passed('mine', { asked: { question: 'failover' } })]],
+  [
+    'limit: holders overlap in crash-restart (1 passed, 1 skipped)',
+    'server-restart',
+    [passed('aof-restart'), failed('crash-restart', { mistakes: [] })],
+    [skip('aof-slow-disk')],
+  ],
+  [
+    'bug: holders overlap in late-release; limit, accepted: holders overlap in pause-holder (fenced)',
+    'holder-paused',
+    [
+      failed('pause-holder', { mistakes: [], asExpected: true, exitCode: 0, accepted: 'fenced' }),
+      failed('late-release', { mistakes: ['mutual-exclusion:chained'] }),
+    ],
+  ],
+  ['cause unknown: holders overlap in lost-connection', 'holder-cut-off', [failed('lost-connection', { causeUnknown: true })]],
+  [
+    'not tested: cut-off-holder needs renewal. Renew it. Passed, but too mild to tell: cut-off-briefly. Skipped: lost-connection',
+    'holder-cut-off',
+    [passed('cut-off-briefly')],
+    [skip('lost-connection'), skip('cut-off-holder', { hint: 'Renew it.' })],
+  ],
+  ['not tested: mine needs renewal', 'failover', [passed('baseline')], [skip('mine', { asked: { question: 'failover' } })]],
+  ['not tested: clock-jump proved nothing', 'clock-jump', [unproved('clock-jump')]],
+  [
+    'not tested: crash-restart proved nothing. Passed: aof-restart',
+    'server-restart',
+    [passed('aof-restart'), unproved('crash-restart', LOST)],
+  ],
+  ['not tested: clock-jump was not selected', 'clock-jump', [passed('baseline')]],
+  ['not tested: needs --on sentinel', 'failover', [passed('baseline')]],
+  ['not tested: needs --on etcd', 'failover', [passed('baseline', { topology: 'etcd-single' })]],
+  [
+    'not tested: no built-in scenario asks this on Kubernetes, but a scenario file of yours can',
+    'clock-jump',
+    [passed('baseline', { topology: 'kubernetes' })],
+  ],
+])('%s', (words, question, runs, skipped = []) => {
+  const answer = answersOf({ runs: runs.map(scoredRun), skipped, isIncomplete: false }).answers.find(({ id }) => id === question);
+  expect(`${answer?.label}: ${partsInWords(answer?.parts ?? [])}`).toBe(words);
+});
+
+it('takes no dead waiter for a dead holder, and still shows its run', () => {
+  const { answers, others } = answersOf({ runs: [passed('waiter-dies')].map(scoredRun), skipped: [], isIncomplete: false });
+  expect(new Set(answers.map(({ outcome }) => outcome))).toEqual(new Set(['not-tested']));
+  expect(partsInWords(others?.parts ?? [])).toBe('waiter-dies');
+});

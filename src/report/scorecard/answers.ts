@@ -1,0 +1,199 @@
+/** Answers the questions about one custom lock from its runs, and says why a question is open. */
+import { grouped } from '../../model/grouped.ts';
+import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
+import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
+import { harmInWords } from '../outcome/harm-in-words.ts';
+import { serversInWords } from '../outcome/limits.ts';
+import { findingOf } from '../outcome/open-finding.ts';
+import type { Colour } from '../outcome/verdict-in-words.ts';
+import type { SkippedRun } from '../report.ts';
+import { shortLockName } from '../text/lock-name.ts';
+import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
+import { FAILURE_CLASSES, type FailureClass, type ScoredRun } from './scored-run.ts';
+
+export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
+export type Outcome = (typeof OUTCOMES)[number];
+
+const LABELS: Readonly<Record<Outcome, string>> = {
+  bug: 'bug',
+  'cause-unknown': 'cause unknown',
+  'too-slow': 'too slow',
+  precaution: 'missing precaution',
+  limit: 'limit',
+  survives: 'survives',
+  'not-tested': 'not tested',
+};
+
+/** Text, or the name of a scenario. Both may come from the user, so each format escapes them. */
+export type Part = string | { readonly name: string; readonly run?: ScoredRun };
+
+/** The scenarios of one question. */
+interface Evidence {
+  readonly runs: readonly ScoredRun[];
+  readonly skipped: readonly SkippedRun[];
+  /** Built-in scenarios that ask it on these servers, and were neither run nor skipped. */
+  readonly notRun: readonly string[];
+}
+
+export interface Answer extends Evidence {
+  readonly question: string;
+  /** Of the worst failure, if there are several. */
+  readonly outcome: Outcome;
+  /** Every failure was accepted or expected. */
+  readonly isAccepted: boolean;
+  readonly colour: Colour | 'grey';
+  /** The outcome in words. */
+  readonly label: string;
+  /** What follows the label. */
+  readonly parts: readonly Part[];
+}
+
+export const partsInWords = (parts: readonly Part[]): string => parts.map((part) => (typeof part === 'string' ? part : part.name)).join('');
+
+const joined = (lists: readonly (readonly Part[])[], separator: string): Part[] =>
+  lists.filter(({ length }) => length > 0).flatMap((parts, index) => (index === 0 ? parts : [separator, ...parts]));
+
+const namesOf = (some: readonly (ScoredRun | SkippedRun | string)[]): Part[] => {
+  const all = some.map((one) =>
+    typeof one === 'string' ? { name: one } : 'result' in one ? { name: one.result.scenario, run: one } : { name: one.scenario },
+  );
+  return joined(
+    [...grouped(all, ({ name }) => name).values()].map(([first]) => [first]),
+    ', ',
+  );
+};
+
+const titled = (title: string, some: Parameters<typeof namesOf>[0]): Part[] => (some.length === 0 ? [] : [`${title}: `, ...namesOf(some)]);
+
+const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | undefined =>
+  asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
+
+const hasPassed = ({ failureClass, status, result }: ScoredRun): boolean =>
+  failureClass === undefined && status === 'passed' && result.verdict !== 'inconclusive' && result.verdict !== 'unknown';
+const isUnproved = (run: ScoredRun): boolean => run.failureClass === undefined && !hasPassed(run);
+
+/** A lock that grants nothing has not survived, even if no lock could do better. */
+const provesSurvival = (run: ScoredRun): boolean => hasPassed(run) && run.result.verdict !== 'unavailable' && !askedIn(run)?.mild;
+
+const labelOf = ({ status, word }: ScoredRun, failureClass: FailureClass): string =>
+  `${LABELS[failureClass]}${status !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
+
+/** The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run failed. */
+const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof Evidence | 'question'> | undefined => {
+  const failures = FAILURE_CLASSES.flatMap((outcome) =>
+    runs
+      .filter(({ failureClass }) => failureClass === outcome)
+      .toSorted((one, other) => Number(one.status === 'passed') - Number(other.status === 'passed'))
+      .map((run) => ({ run, outcome, label: labelOf(run, outcome), harm: harmInWords(run.result), reason: run.result.accepted })),
+  );
+  const [worst] = failures;
+  if (!worst) return undefined;
+  const sentences = [...grouped(failures, ({ label, harm, reason }) => JSON.stringify([label, harm, reason])).values()].map((same) => {
+    const [{ label, harm, reason }] = same;
+    const start = label === worst.label ? harm : `${label}: ${harm}`;
+    return [`${start} in `, ...namesOf(same.map(({ run }) => run)), ...(reason === undefined ? [] : [` (${reason})`])];
+  });
+  const isAccepted = failures.every(({ run }) => run.status === 'passed');
+  const colour = ['bug', 'cause-unknown'].includes(worst.outcome) && worst.run.status !== 'passed' ? 'red' : 'yellow';
+  return { outcome: worst.outcome, isAccepted, colour, label: worst.label, parts: joined(sentences, '; ') };
+};
+
+/** The scenarios that gave no answer. */
+const gapsIn = ({ runs, skipped, notRun }: Evidence): Part[][] => [
+  titled('No proof', runs.filter(isUnproved)),
+  titled('Skipped', skipped),
+  titled('Not run', notRun),
+];
+
+const countsIn = ({ runs, skipped }: Evidence): Part[] => {
+  const counts = { passed: runs.filter(hasPassed).length, 'without proof': runs.filter(isUnproved).length, skipped: skipped.length };
+  const words = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? `${count} ${what}` : []));
+  return words.length === 0 ? [] : [`(${words.join(', ')})`];
+};
+
+const SURVIVES = { outcome: 'survives', isAccepted: false, colour: 'green', label: LABELS.survives } as const;
+const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
+
+interface Command {
+  readonly runs: readonly ScoredRun[];
+  readonly skipped: readonly SkippedRun[];
+  /** It could not make all runs. */
+  readonly isIncomplete: boolean;
+}
+
+/** Where a built-in scenario asks the question, since none does on the servers of these runs. */
+const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): string => {
+  const used = TOPOLOGY_KINDS.filter((kind) => runs.some(({ result }) => result.topology === kind));
+  const asks = (kind: string): boolean => builtInQuestionsOn([kind]).some(({ question, mild }) => question === id && !mild);
+  const other = TOPOLOGY_KINDS.find((kind) => asks(kind) && used.some((one) => isSameKindOfServer(kind, one)));
+  if (other) return `needs --on ${other}`;
+  return `no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`;
+};
+
+const skipInWords = ({ scenario, lock, reason, hint }: SkippedRun): string =>
+  `${reason.includes(scenario) ? '' : `${scenario}: `}${[reason, hint ?? []]
+    .flat()
+    .map((text) => text.replace(/\.$/, ''))
+    .join('. ')}`.replaceAll(lock, () => shortLockName(lock));
+
+export const answersOf = ({
+  runs,
+  skipped,
+  isIncomplete,
+}: Command): { answers: (Answer & { readonly id: QuestionId })[]; others?: Answer } => {
+  // A custom lock also runs on a single server of its kind, where a scenario needs one.
+  const used = [...new Set(runs.map(({ result }) => result.topology))];
+  const builtIn = builtInQuestionsOn([...used, ...used.map((topology) => `${topology}-single`)]);
+  const askedInSkip = ({ scenario, asked }: SkippedRun): Asked | undefined =>
+    builtIn.find((row) => row.scenario === scenario) ?? asked ?? BUILT_IN_QUESTIONS.find((row) => row.scenario === scenario);
+  const known = new Set([...runs.map(({ result }) => result), ...skipped].map(({ scenario }) => scenario));
+  const evidenceOf = (id: QuestionId | undefined): Evidence => ({
+    runs: runs.filter((run) => askedIn(run)?.question === id),
+    skipped: skipped.filter((run) => askedInSkip(run)?.question === id),
+    notRun: [
+      ...new Set(builtIn.flatMap(({ question, scenario, mild }) => (question === id && !mild && !known.has(scenario) ? scenario : []))),
+    ],
+  });
+
+  /** The first reason that applies, and then the other scenarios of the question. */
+  const whyOpen = (id: QuestionId, evidence: Evidence): Part[] => {
+    const unproved = evidence.runs.filter((run) => isUnproved(run) && (!askedIn(run)?.mild || isSuspect(run)));
+    const [unselected] = evidence.notRun;
+    const skip = unproved.length === 0 && unselected === undefined ? evidence.skipped.find((run) => !askedInSkip(run)?.mild) : undefined;
+    const reason = (): Part[] => {
+      if (unproved.length > 0) return [...namesOf(unproved), ' proved nothing'];
+      if (unselected !== undefined) return [{ name: unselected }, isIncomplete ? ' was not run' : ' was not selected'];
+      return [skip ? skipInWords(skip) : otherServersFor(id, runs)];
+    };
+    const rest = { runs: evidence.runs.filter((run) => !unproved.includes(run)), skipped: evidence.skipped.filter((run) => run !== skip) };
+    const passed = titled(rest.runs.some(provesSurvival) ? 'Passed' : 'Passed, but too mild to tell', rest.runs.filter(hasPassed));
+    return joined([reason(), passed, ...gapsIn({ ...rest, notRun: [] })], '. ');
+  };
+
+  const answers = QUESTION_IDS.map((id) => {
+    const evidence = evidenceOf(id);
+    const row = { id, question: QUESTIONS[id], ...evidence };
+    const failure = failureIn(evidence.runs);
+    if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
+    if (!evidence.runs.some(provesSurvival) || evidence.runs.some(isSuspect))
+      return { ...row, ...NOT_TESTED, parts: whyOpen(id, evidence) };
+    return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
+  });
+  const others = otherScenarios(evidenceOf(undefined));
+  return { answers, ...(others && { others }) };
+};
+
+/** It proved nothing, but has seen something that a pass of another scenario must not hide. */
+export const isSuspect = (run: ScoredRun): boolean =>
+  isUnproved(run) &&
+  (run.result.verdict === 'unavailable' || (run.result.verdict === 'inconclusive' && findingOf(run.result) !== undefined));
+
+const otherScenarios = (evidence: Evidence): Answer | undefined => {
+  if (evidence.runs.length + evidence.skipped.length === 0) return undefined;
+  const row = { question: 'other scenarios', ...evidence };
+  const passed = evidence.runs.filter(hasPassed);
+  const failure = failureIn(evidence.runs);
+  if (failure) return { ...row, ...failure, parts: joined([failure.parts, titled('Passed', passed), ...gapsIn(evidence)], '. ') };
+  if (passed.length === 0) return { ...row, ...NOT_TESTED, parts: joined(gapsIn(evidence), '. ') };
+  return { ...row, ...SURVIVES, label: 'passed', parts: joined([namesOf(passed), ...gapsIn(evidence)], '. ') };
+};

@@ -1,0 +1,31 @@
+/** The table of questions in the terminal: a row for each, with its answer. */
+import type { Answer, Part } from '../scorecard/answers.ts';
+import type { Scorecard } from '../scorecard/scorecard.ts';
+import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { padTo } from '../text/columns.ts';
+import type { Style } from '../text/style.ts';
+import { wrap } from '../text/wrap.ts';
+
+/** On a narrower terminal, an answer stands below its question. */
+const LEAST_WIDTH = 76;
+
+const signOf = ({ colour }: Answer, style: Style): string =>
+  ({ red: style.fail, yellow: '!', green: style.pass, grey: style.aside })[colour];
+
+/** `noteOn`: a remark that follows the name of a run. */
+export const drawAnswers = ({ table }: Scorecard, style: Style, noteOn: (run: ScoredRun) => string = () => ''): string[] => {
+  if (table.length === 0) return [];
+  const questionWidth = Math.max(...table.map(({ question }) => question.length));
+  const isStacked = style.width < LEAST_WIDTH;
+  const indent = ' '.repeat(isStacked ? 5 : 3 + questionWidth + 2);
+  const inWords = (part: Part): string => (typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`);
+  const rows = table.flatMap((answer) => {
+    const { question, label, parts, colour } = answer;
+    const paint = colour === 'grey' ? style.bold : style[colour];
+    const [first = '', ...more] = wrap(style.text(`${label}: ${parts.map(inWords).join('')}`), style.width, indent);
+    const start = ` ${paint(signOf(answer, style))} `;
+    const text = first.trimStart().replace(label, paint(label));
+    return [...(isStacked ? [start + question, indent + text] : [`${start}${padTo(question, questionWidth)}  ${text}`]), ...more];
+  });
+  return [` ${style.bold('What if')}`, ...rows];
+};
