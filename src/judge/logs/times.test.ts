@@ -1,7 +1,8 @@
 /** Times that leave out their zone, year or date can be misplaced by hours or months, which hides overlaps or invents them. */
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../../model/period.ts';
-import { answerOn } from './logs.fixture.ts';
+import { isoDate } from '../../model/time.ts';
+import { answerOn, NOON } from './logs.fixture.ts';
 
 const between = (who: string, from: string, to: string): string[] => [
   `${from} ${who} acquired lock orders`,
@@ -53,6 +54,95 @@ describe.each([
 
 it('finds an overlap on the day on which summer time ends, outside the hour that comes twice', async () => {
   expect(await answerOn([[...w1('2026-10-25 02:10:#'), ...w1('2026-10-25 09:00:#')], w2('2026-10-25 09:00:#')])).toMatch(/^1/);
+});
+
+describe('a date beside the time', () => {
+  /** `#` in the date stands for the day. */
+  const answersFor = async (date: string): Promise<string[]> => {
+    const on = (day: number, time: string): string => date.replace('#', String(day)) + time;
+    const longHold = [...between('w1', on(21, '09:00:00'), on(22, '09:00:30')), ...between('w2', on(21, '15:00:00'), on(21, '15:00:09'))];
+    const twoDays = [...w1(on(21, '09:00:#')), ...w2(on(22, '09:00:#'))];
+    return await Promise.all([longHold.toSorted(), twoDays].map((log) => answerOn([log])));
+  };
+
+  it.each([
+    '05#+',
+    '05#_',
+    '202605#-',
+    '202605# ',
+    '202605#T',
+    '2026-05-#-',
+    '2026-05-#:',
+    '2026/5/# ',
+    '2026.05.#|',
+    '# May 2026 ',
+    'May # ',
+  ])('is read: %s', async (date) => {
+    expect(await answersFor(date)).toEqual([expect.stringMatching(/^1: w1 and w2/), expect.stringMatching(/^0/)]);
+  });
+
+  it.each([
+    '05-# ',
+    '#/05 ',
+    '#.05. ',
+    '# May ',
+    'May# ',
+    '#May2026 ',
+    '2026-May-# ',
+    '2605# ',
+    '#05+',
+    '05# ',
+    '26-05-#-',
+    '2026年5月#日 ',
+  ])('is not dropped if it cannot be read: %s', async (date) => {
+    expect(await answersFor(date)).toEqual([expect.stringMatching(/^3: Dates such as/), expect.stringMatching(/^3: Dates such as/)]);
+  });
+
+  it.each([
+    ['1021 ', '1022 '],
+    ['[48211] ', '[48212] '],
+    ['node-0521-', 'node-0522-'],
+  ])('is not seen in %j', async (one, other) => {
+    expect(await answerOn([w1(`${one}09:00:#`), w2(`${other}09:00:#`)])).toMatch(/^1/);
+  });
+});
+
+describe('a line with two times', () => {
+  const iso = (millis: number): string => isoDate(NOON + millis);
+  type Write = (received: string, written: string, message: string) => string;
+  /** `left`: when w1 wrote its exit. The line arrives after w2's entry at 20 s. */
+  const shipped = (write: Write, left: number, lag: number): string[] => {
+    const line = (written: number, delay: number, message: string): string => write(iso(written + delay), iso(written), message);
+    return [
+      line(1_000, 30, 'w1 acquired lock orders'),
+      line(20_000, 40, 'w2 acquired lock orders'),
+      line(left, lag, 'w1 released lock orders'),
+      line(40_000, 20, 'w2 released lock orders'),
+    ];
+  };
+
+  describe.each<[string, Write]>([
+    ['a drain', (received, written, message) => `${received} <14>1 ${written} box app - - ${message}`],
+    ['tabs', (received, written, message) => `${received}\tshop\t[${written.slice(0, 23).replace('T', ' ')}] ${message}`],
+    ['two shippers', (received, written, message) => `${received} ${received} ${written} ${message}`],
+    ['a field', (received, written, message) => `${received} time=${written} ${message}`],
+    ['text in JSON', (received, written, message) => JSON.stringify({ '@timestamp': received, message: `${written} INFO ${message}` })],
+    ['JSON in JSON', (received, written, message) => JSON.stringify({ time: received, log: { ts: written, msg: message } })],
+    ['two fields', (received, written, message) => JSON.stringify({ '@timestamp': received, time: written, message })],
+  ])('from %s', (_, write) => {
+    it('invents no overlap by arriving late', async () => {
+      expect(await answerOn([shipped(write, 19_000, 3_000)])).toMatch(/^0/);
+    });
+
+    it('has its overlap measured by the time of writing', async () => {
+      expect(await answerOn([shipped(write, 22_000, 5_000)])).toMatch(/^1: .* for 2\.0 s/);
+    });
+  });
+
+  it('is not timed by the date of its run', async () => {
+    const write: Write = (received, _, message) => `${received} [${iso(message.startsWith('w1') ? -60_000 : 0)}] ${message}`;
+    expect(await answerOn([shipped(write, 22_000, 40)])).toMatch(/^1: .* for 2\.0 s/);
+  });
 });
 
 it('applies --zone only to the zone names that fit it', async () => {

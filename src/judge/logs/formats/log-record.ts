@@ -9,6 +9,8 @@ export const ADDED = {
   /** The field that has this message, if any. */
   textField: 'the field of its text',
   time: 'its time',
+  /** The last of several times before the message. A log shipper puts its own before the program's. */
+  innerTime: 'its last time',
   /** Set if the time begins the line, so that no field can be a better one. */
   leadingTime: 'its leading time',
   /** What a sentence says of a lock: a `Change`. */

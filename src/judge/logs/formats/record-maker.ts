@@ -3,7 +3,7 @@ import { parseObject } from '../../../history/parse-object.ts';
 import type { LogTimes } from '../time/log-times.ts';
 import { LONGEST_MESSAGE } from '../wording/field-values.ts';
 import type { FindStatement, Span, Statement } from '../wording/statement.ts';
-import { withoutColours } from './line-reader.ts';
+import { asSeen } from './line-reader.ts';
 import { ADDED, type LogRecord, WORDS, WORDS_AFTER } from './log-record.ts';
 import { peeled } from './prefixes.ts';
 
@@ -20,6 +20,8 @@ const TIME_PAIR = /(?:^|[\s,[])(?:time|timestamp|ts|t|at|when)="?$/i;
 const AFTER_WORDS = /[a-z] [a-z]+ $/i;
 /** It belongs to the date after it, and names no worker. */
 const WEEKDAY = /\b(?:Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun)(?:day)?,? $/;
+/** A quick look: most lines have only one time. */
+const MAY_HAVE_TIME = /\d:\d\d|\d{10}/;
 const DEPTH = 6;
 
 /** `[worker-3]` is `worker-3`, and `app[811]:` is `app[811]`. */
@@ -98,7 +100,7 @@ export class RecordMaker {
       for (const [name, inner] of Object.entries(value)) this.#collect(inner, path === '' ? name : `${path}.${name}`, record, depth - 1);
       return;
     }
-    const text = withoutColours(String(value));
+    const text = asSeen(String(value));
     const inner = typeof value === 'string' && /^\s*\{/.test(text) ? parseObject(text) : undefined;
     if (inner) this.#collect(inner, path, record, depth - 1);
     else {
@@ -134,6 +136,8 @@ export class RecordMaker {
     const statement = hasStatement(record) ? undefined : this.#find(text);
     const time = this.#ownTime(text, statement?.from ?? (inner || path === '' ? firstPair : 1), statement);
     if (time) record[ADDED.time] ??= text.slice(time.from, time.to);
+    const innerTime = time && this.#lastTimeIn(text.slice(time.to, statement?.from ?? firstPair));
+    if (innerTime) record[ADDED.innerTime] ??= innerTime;
     if (time && path === '' && time.from < firstPair && time.from <= (statement?.from ?? time.from)) record[ADDED.leadingTime] = 'leads';
     if (statement) this.#note(statement, record);
     else if (!inner && firstPair === text.length) return;
@@ -164,6 +168,11 @@ export class RecordMaker {
     const time = this.#times.find(text);
     if (!time || time.from <= messageFrom + 1 || TIME_PAIR.test(text.slice(0, time.from))) return time;
     return statement && time.from >= statement.to && BEFORE_OWN_TIME.test(text.slice(statement.to, time.from)) ? time : undefined;
+  }
+
+  #lastTimeIn(head: string): string | undefined {
+    const time = MAY_HAVE_TIME.test(head) ? this.#times.find(head) : undefined;
+    return time && (this.#lastTimeIn(head.slice(time.to)) ?? head.slice(time.from, time.to));
   }
 
   #note(statement: Statement, record: LogRecord): void {

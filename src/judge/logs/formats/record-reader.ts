@@ -59,7 +59,7 @@ class TextReader implements LineReader {
 const DELIMITERS = [',', ';', '\t', '|'];
 
 /** The cells of a whole record. Quotes within quotes are doubled. */
-export const cellsOf = (record: string, delimiter: string): string[] => {
+const cellsOf = (record: string, delimiter: string): string[] => {
   const cells: string[] = [];
   let [cell, isQuoted] = ['', false];
   for (let at = 0; at < record.length; at += 1) {
@@ -78,7 +78,7 @@ export const cellsOf = (record: string, delimiter: string): string[] => {
 };
 
 /** The delimiter of a table whose header is this line. Undefined if it is none. */
-export const delimiterOf = (header: string): string | undefined =>
+const delimiterOf = (header: string): string | undefined =>
   DELIMITERS.find((delimiter) => {
     // Some tables have a delimiter at the end of each line.
     const names = cellsOf(header.trimEnd().replace(/[,;\t|]+$/, ''), delimiter).map((name) => name.trim());
@@ -87,6 +87,21 @@ export const delimiterOf = (header: string): string | undefined =>
       names.some((name) => name.split(' ').length > 3) ||
       (names.length === 2 && /[,;] | \|/.test(header) && !/time|date|message/i.test(header));
     return names.length > 1 && !isProse && names.every((name) => /^[@_A-Za-z][\w@. /()-]{0,40}$/.test(name));
+  });
+
+/** A title may stand above the header. */
+const LAST_HEADER = 5;
+
+/** Whether a table begins in these lines. A list of words, as in a warning that quotes code, is no header unless rows follow it. */
+export const hasTable = (lines: readonly string[]): boolean =>
+  lines.slice(0, LAST_HEADER).some((header, at) => {
+    const delimiter = delimiterOf(header);
+    if (delimiter === undefined) return false;
+    const width = cellsOf(header, delimiter).filter((name) => name.trim() !== '').length;
+    // A quote that stays open begins a cell of several lines.
+    const isRow = (line: string): boolean => cellsOf(line, delimiter).length >= width || line.split('"').length % 2 === 0;
+    const rows = lines.slice(at + 1);
+    return isRow(rows[0] ?? header) || rows.filter(isRow).length > rows.length / 2;
   });
 
 class TableReader implements LineReader {

@@ -25,6 +25,10 @@ export const withAnswer = <Options extends JudgeLogsOptions>(options: Options, {
   ...(clockError !== undefined && { clockError: 0 }),
 });
 
+/** Whether the answer changes the command that was run. */
+export const isNew = (answer: Answer, options: JudgeLogsOptions): boolean =>
+  Object.entries(answer).some(([name, value]) => String(value) !== String(options[name as keyof Answer]));
+
 /** @returns undefined if the options do not fit these logs */
 export const trial = async (files: readonly LogFile[], options: JudgeLogsOptions, answer: Answer): Promise<JudgedLogs | undefined> => {
   try {

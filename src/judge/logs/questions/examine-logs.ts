@@ -12,7 +12,8 @@ import { ASKED_CHANGES, namesMessages } from '../reading/asked-roles.ts';
 import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import { hasEvents } from '../sources/log-source.ts';
 import { logVerdict, possibleKeyOf, quotedLines } from '../verdict/log-verdict.ts';
-import { type Answer, ONE_LOCK, type Suggestion, trial, withAnswer } from './answers.ts';
+import { hasOnlyCopies } from '../verdict/one-sided-logs.ts';
+import { type Answer, isNew, ONE_LOCK, type Suggestion, trial, withAnswer } from './answers.ts';
 import { doubledMessages } from './doubled-messages.ts';
 import { hintsIn } from './hints.ts';
 import { type MessageShape, surveyMessages } from './message-shapes.ts';
@@ -65,6 +66,8 @@ const OWN_RUNS: Suggestion = {
   answer: { who: '' },
 };
 
+const OWN_LOGS: Suggestion = { conditions: ['each log is of another worker'], answer: { who: ADDED.file } };
+
 /** `answer`: it keeps these names apart. */
 const oneOrSeveral = (names: readonly string[], answer: Answer): Suggestion[] => {
   const several = { conditions: [`${names.slice(0, 2).join(' and ')} are different locks or jobs`], answer };
@@ -83,11 +86,12 @@ const settings = (judged: JudgedLogs, options: JudgeLogsOptions): Suggestion[] =
   if (disorder) return [];
   const key = possibleKeyOf(judged);
   if (key) return oneOrSeveral(key.values, { key: key.field });
+  if (hasOnlyCopies(judged) && options.who === undefined) return [OWN_LOGS];
   const isTwice = finder.doubts.some(({ kind }) => kind === 'twice');
   // A lock may be reentrant, and a job is not.
   const isJob = logs.some(({ reading: { wording } }) => wording.asked.enter ?? wording.sources.some(({ kind }) => kind === 'jobs'));
   const isUnnamed = workers.count === 1 ? workers.first[0] === '' || isTwice : isTwice && isJob;
-  if (isUnnamed && finder.holds > 1 && finder.exits > 0 && options.who === undefined && !logs[0]?.reading.hasCopies) return [OWN_RUNS];
+  if (isUnnamed && finder.holds > 1 && finder.exits > 0 && options.who === undefined) return [OWN_RUNS];
   const [field] = logs.flatMap(({ reading }) => (reading.wording.plainLocks ? [] : reading.roles.flatMap((roles) => roles.key ?? [])));
   const isUnshared = !finder.wasShared && !repeats?.tightest && workers.count > 1 && keys.count > 1 && options.key === undefined;
   if (isUnshared && field !== undefined) return oneOrSeveral(keys.first, field === ADDED.asked.key ? {} : { key: field });
@@ -335,5 +339,6 @@ const withoutGuessedPasses = async (
 /** @throws UsageError if an option does not fit */
 export const examineLogs = async (files: readonly LogFile[], options: ExamineOptions): Promise<Examined> => {
   const { question, ...examined } = await examine(files, options);
-  return { ...examined, question: { ...question, suggestions: await withoutGuessedPasses(files, options, question.suggestions) } };
+  const suggestions = await withoutGuessedPasses(files, options, question.suggestions);
+  return { ...examined, question: { ...question, suggestions: suggestions.filter(({ answer }) => isNew(answer, options)) } };
 };

@@ -18,7 +18,9 @@ const NOT_DONE = wordSet(`
   timeout timed retrying retry false`);
 /** Nothing has happened, or it has happened to another worker. */
 const UNDONE = new Set([...NOT_DONE, ...wordSet('another other new current will election candidate')]);
-const LOCKS = wordSet('lock locks locked unlocked mutex lease semaphore critical leader leading leadership master primary active elected');
+const LOCKS = wordSet(
+  'lock locks locked unlocked mutex lease semaphore critical leader leading leadership master primary active elected election follower',
+);
 const WORK = wordSet('job jobs task tasks work cron scheduled run migration batch message processing');
 /** Every copy of a program starts these at the same time. */
 const SERVICES = wordSet(

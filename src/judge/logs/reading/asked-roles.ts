@@ -1,10 +1,11 @@
 /** Applies `--enter`, `--exit`, `--holds`, `--who` and `--key`: fields of the log, or patterns for its text. */
 import { UsageError } from '../../../model/errors.ts';
+import { asSeen } from '../formats/line-reader.ts';
 import { matchOf } from '../formats/log-lines.ts';
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 import { changeInField, isVague } from '../wording/field-values.ts';
 import type { FindStatement, Span } from '../wording/statement.ts';
-import { escapePattern, isTemplate, slotValue, templatePattern } from '../wording/template.ts';
+import { escapePattern, isTemplate, slotValue, templatePattern, withAnySpaces } from '../wording/template.ts';
 
 type Messages = string | readonly string[];
 
@@ -48,11 +49,11 @@ export class AskedLines {
   /** @throws UsageError for a pattern that cannot be read */
   constructor(asked: AskedRoles) {
     this.#asked = asked;
-    this.#conditions = ASKED_CHANGES.flatMap((change) => [asked[change] ?? []].flat().map((typed) => conditionOf(change, typed)));
+    this.#conditions = ASKED_CHANGES.flatMap((change) => [asked[change] ?? []].flat().map((typed) => conditionOf(change, asSeen(typed))));
     this.#hasKeySlot = asked.key === undefined && this.#conditions.some(({ pattern }) => pattern.source.includes('(?<key>'));
     this.#names = (['who', 'key'] as const).flatMap((name) => {
       const typed = asked[name];
-      return typed === undefined ? [] : [[name, fieldOrPattern(name, typed)] as const];
+      return typed === undefined ? [] : [[name, fieldOrPattern(name, asSeen(typed))] as const];
     });
   }
 
@@ -120,6 +121,8 @@ const changeInFields = (record: LogRecord): string | undefined =>
 const contains = (outer: Span, inner: Span): boolean =>
   outer.from <= inner.from && outer.to >= inner.to && outer.to - outer.from > inner.to - inner.from;
 
+const comparable = (value: string): string => value.toLowerCase().replaceAll(/\s+/g, ' ').trim();
+
 const conditionOf = (change: AskedChange, typed: string): Condition => {
   const [, name, value = ''] = (isTemplate(typed) ? null : /^([\w.@-]+)=(.*)$/.exec(typed)) ?? [];
   const pattern = patternOf(change, typed);
@@ -127,9 +130,9 @@ const conditionOf = (change: AskedChange, typed: string): Condition => {
     change,
     option: `--${change} ${typed}`,
     // A message that was copied from the log may have brackets.
-    pattern: isTemplate(typed) ? pattern : new RegExp(`${pattern.source}|${escapePattern(typed)}`, 'i'),
+    pattern: isTemplate(typed) ? pattern : new RegExp(`${pattern.source}|${withAnySpaces(escapePattern(typed))}`, 'i'),
     isTemplate: isTemplate(typed),
-    ...(name !== undefined && { field: { name, value: value.toLowerCase() } }),
+    ...(name !== undefined && { field: { name, value: comparable(value) } }),
   };
 };
 
@@ -137,7 +140,7 @@ const conditionOf = (change: AskedChange, typed: string): Condition => {
 const fitOf = (condition: Condition, record: LogRecord, text: string): Fit | undefined => {
   const { option, pattern, field } = condition;
   const value = field && fieldIn(record, field.name);
-  if (value !== undefined) return value.toLowerCase() === field?.value ? { condition, groups: {}, from: 0, to: text.length } : undefined;
+  if (value !== undefined) return comparable(value) === field?.value ? { condition, groups: {}, from: 0, to: text.length } : undefined;
   const message = record[ADDED.text] ?? text;
   const [first, second] = condition.isTemplate ? [message, text] : [text, message];
   const match = matchOf(option, pattern, first) ?? (second === first ? null : matchOf(option, pattern, second));
@@ -170,7 +173,7 @@ const fieldIn = (record: LogRecord, name: string): string | undefined => {
 
 const patternOf = (option: string, typed: string): RegExp => {
   try {
-    return isTemplate(typed) ? templatePattern(typed) : new RegExp(typed.replace(/^\/(.+)\/i?$/, '$1'), 'i');
+    return isTemplate(typed) ? templatePattern(typed) : new RegExp(withAnySpaces(typed.replace(/^\/(.+)\/i?$/, '$1')), 'i');
   } catch (cause) {
     throw new UsageError(`--${option} ${typed}: no regular expression`, {
       hint: 'Write it as in JavaScript, or put a backslash before a bracket.',

@@ -1,9 +1,10 @@
 /** Finds out what names the lock in a log. Two locks that are taken for one look like an overlap, and one that is taken for two hides it. */
 
 import { ADDED, isAdded, type LogRecord, WORDS, WORDS_AFTER } from '../formats/log-record.ts';
-import { changeInField } from '../wording/field-values.ts';
+import { changeInField, mentionsLock } from '../wording/field-values.ts';
 import type { Change } from '../wording/statement.ts';
 import { changeIn, named, namesOf, namesWorker, type Sample, USUAL, whoIn } from './roles.ts';
+import { isThreadName } from './workers.ts';
 
 const KEYS = 'lock lockkey lockname key mutex mutexname resource resourcename resources semaphore leasename lockid resourceid lease'.split(
   ' ',
@@ -110,6 +111,20 @@ const looksLikeWorker = (samples: readonly Sample[], field: string): boolean =>
     return value !== record[ADDED.before] || /\d|^.?$/.test(value);
   });
 
+/** A name without the number or ID of its copy: `mail-worker` for `mail-worker:5`, and nothing for `3fa9c`. */
+const programIn = (name: string): string => /^(?:[\W_]*[a-z]{2,}(?![a-z]|\d+[a-z]))*/i.exec(name)?.[0].toLowerCase() ?? '';
+
+const ELECTION = /\belect|master|primary|critical section/i;
+
+/** `ticker:4` and `mailer:5` are no copies of one program. Each may run its own work, unless the lines speak of a lock. */
+const namesPrograms = (samples: readonly Sample[], field: string): boolean => {
+  const isOfLock = ({ record }: Sample): boolean => mentionsLock(record[ADDED.text] ?? '') || ELECTION.test(record[ADDED.text] ?? '');
+  const isLabelled = ({ record }: Sample): boolean => [record[ADDED.labelled], record[ADDED.by]].includes(record[field]);
+  if (samples.some(isOfLock) || samples.every(isLabelled)) return false;
+  const programs = [...new Set(samples.flatMap(({ record }) => programIn(record[field] ?? '') || []))];
+  return programs.length > 1 && !programs.every((name) => name === 'main' || isThreadName(name));
+};
+
 export interface PossibleKeyOptions {
   readonly change: string;
   readonly who: readonly string[];
@@ -127,7 +142,7 @@ export const possibleKeyField = (samples: readonly Sample[], { change, who, coun
   const isAboutWorker = (name: string): boolean => {
     if (!IN_SENTENCE.includes(name)) return who.includes(name) || ((haveReturned || namesWorker(name)) && isOfWorker(samples, name, who));
     if (who.some((field) => IN_SENTENCE.includes(field) && enters.every(({ record }) => record[field] === record[name])))
-      return looksLikeWorker(enters, name);
+      return looksLikeWorker(enters, name) && !namesPrograms(enters, name);
     // One hold of each worker does not show whether a word belongs to the lock or to the worker.
     return (haveReturned || looksLikeWorker(enters, name)) && isOfWorker(enters, name, who);
   };

@@ -13,8 +13,9 @@ import { type ChosenWording, chooseSources } from './choose-sources.ts';
 import { withoutCopies } from './copied-lines.ts';
 import type { Wording } from './entries.ts';
 import { isVaguelyNamed, keyField, lockNamesIn, possibleKeyField, stemOf, wholeKey } from './lock-names.ts';
-import { changeField, changeIn, explicitChanges, lockChangeIn, type Roles, type Sample, sharedPrefix, timeField, whoIn } from './roles.ts';
+import { changeField, changeIn, explicitChanges, lockChangeIn, type Roles, type Sample, sharedPrefix, whoIn } from './roles.ts';
 import { type Format, type SampledLog, sample, wordingOf } from './sampling.ts';
+import { timeField } from './time-field.ts';
 import { datesIn, looksPasted } from './unread-order.ts';
 import { whoFields } from './workers.ts';
 
@@ -179,7 +180,7 @@ const rolesOf = (logs: readonly SampledLog[], { countsStarts, isLeader, namesWor
   const explicit = explicitChanges(all, change);
   // A renewal may come from a watchdog's thread, and so says little about names.
   const events = all.filter(({ record }) => (lockChangeIn(record, { change, explicit }) ?? 'inside') !== 'inside');
-  const time = isAsked(asked.time) ? asked.time : timeField(events, (value) => new LogTimes().read(value) !== undefined);
+  const time = isAsked(asked.time) ? asked.time : timeField(events);
   const millisOf = ({ record, times }: (typeof events)[number]): number => times.read(record[time ?? ''] ?? '')?.millis ?? 0;
   const inOrder = events
     .map((event, place) => ({ event, place, at: millisOf(event) }))

@@ -76,6 +76,25 @@ describe('options', () => {
     expect(await answerOn([log], { enter: 'locked', exit: 'unlocked' })).toMatch(/^1/);
   });
 
+  it.each([
+    ['two spaces', 'takes  over'],
+    ['a tab', 'takes\tover'],
+    ['a space that does not break', 'takes\u00a0over'],
+    ['a narrow and a wide space', 'takes\u202f\u3000over'],
+    ['a space of no width', 'takes \u200bover'],
+  ])('fit a message with %s, in the log or in the option', async (_, odd) => {
+    const log = timed('w1 takes over', `w2 ${odd}`, 'w1 hands back', 'w2 hands back');
+    const inJson = log.map((line) => JSON.stringify({ time: line.slice(0, 24), host: line.slice(25, 27), step: line.slice(28) }));
+    for (const enter of ['takes over', odd, '(takes|seizes) over', 'takes over{$}'])
+      expect(await answerOn([log], { enter, exit: 'hands back' })).toMatch(/^1/);
+    expect(await answerOn([inJson], { enter: 'step=takes over', exit: 'step=hands back' })).toMatch(/^1/);
+  });
+
+  it('keep the meaning of a space in a class or before a quantifier', async () => {
+    const log = timed('w1 goin', 'w2 go in', 'w1 go-out', 'w2 go out');
+    expect(await answerOn([log], { enter: 'go ?in', exit: 'go[ -]out' })).toMatch(/^1/);
+  });
+
   it('may name the entry alone', async () => {
     const log = timed('w1 GO', 'w2 GO', 'w1 released the lock', 'w2 released the lock');
     expect(await answerOn([log], { enter: 'GO' })).toMatch(/^1/);
@@ -116,6 +135,11 @@ describe('options', () => {
 it('reads the name of a lock in any column of a table', async () => {
   const rows = ['w1,acquired lock tax', 'w2,acquired lock mail', 'w1,released lock tax', 'w2,released lock mail', 'w2,acquired lock tax'];
   expect(await answerOn([['Date,Host,Details', ...rows.map((row, second) => `${time(second)},${row}`)]])).toMatch(/^0: 3 holds/);
+});
+
+it('takes no list of words above a log for the header of a table', async () => {
+  const log = overlap((worker, did, second) => `[2026-03-04 10:15:${second},522: INFO/ForkPoolWorker-${worker}] ${did} lock tax`);
+  expect(await answerOn([['A warning quotes its code:', '  warn(user, group, mode,', ...log]])).toMatch(/^1/);
 });
 
 describe('nothing is lost', () => {

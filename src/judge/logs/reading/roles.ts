@@ -48,9 +48,6 @@ export const HOSTS = words(
 );
 export const PROCESSES = words('pid processid process procid');
 export const THREADS = words('tid thread threadname threadid goroutine');
-const TIMES = words(
-  'time timestamp ts datetime date asctime at eventtime t logged created realtimetimestamp logtime timegenerated timestamputc timeutc timemillis createdat createddate',
-);
 export const OUTCOMES = words('ok success succeeded acquired obtained locked granted result outcome status');
 
 const REFUSED = /^(?:false|0|no|fail|failed|failure|denied|refused|rejected|timeout|busy|error)$/i;
@@ -132,12 +129,6 @@ export const named = (
     .map(([name]) => name)
     .toSorted((one, other) => rankIn(names, one) - rankIn(names, other));
 };
-
-export const timeField = (samples: readonly Sample[], isTime: (value: string) => boolean): string | undefined =>
-  (samples.filter(({ record }) => record[ADDED.leadingTime] !== undefined).length >= USUAL * samples.length ? ADDED.time : undefined) ??
-  // Some lines without a time are no reason to ignore the others.
-  named(samples, TIMES, { isValid: isTime, share: 0 })[0] ??
-  (samples.some(({ record }) => record[ADDED.time] !== undefined) ? ADDED.time : undefined);
 
 /** Stands for the worker of a line that lacks its field. */
 export const NO_NAME = '?';

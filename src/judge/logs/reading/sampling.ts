@@ -5,7 +5,7 @@ import { lineIn } from '../formats/line-reader.ts';
 import { LogLines } from '../formats/log-lines.ts';
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
 import { isJepsen, isOperation } from '../formats/operations.ts';
-import { delimiterOf, type Layout } from '../formats/record-reader.ts';
+import { hasTable, type Layout } from '../formats/record-reader.ts';
 import { MONITOR_LINE } from '../formats/redis-monitor.ts';
 import { LogTimes } from '../time/log-times.ts';
 import { changeInField, isVague } from '../wording/field-values.ts';
@@ -49,8 +49,7 @@ const recognise = (head: readonly string[]): Recognised => {
   const isList = /^\s*\[\s*(?:\{|$)/.test(firstLine);
   const isIndented = /^\s*\{\s*(?:"|$)/.test(firstLine) && !lines.some((line) => line.length === LONGEST_HEAD || parseObject(line));
   if (isList || isIndented) return { ...all, format: 'records', layout: 'objects' };
-  const header = lines.slice(0, 5).find((line) => delimiterOf(line) !== undefined);
-  return { ...all, format: 'records', layout: header === undefined ? 'lines' : 'table' };
+  return { ...all, format: 'records', layout: hasTable(lines) ? 'table' : 'lines' };
 };
 
 const LONGEST_HEAD = 4_000;

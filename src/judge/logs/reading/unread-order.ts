@@ -2,8 +2,23 @@
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
 import { type Roles, whoIn } from './roles.ts';
 
-/** `26/03/04`, `4-3-2026` or `04.03.26`, and no part of an address or of a name. */
-const DATE = /(?<![\w./-])(?:\d{1,4}([-/])\d\d?\1\d{1,4}|\d\d\.\d\d\.\d{2,4})(?![\d./-])/;
+const MONTH = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}';
+const CLOCK = '\\d\\d?:\\d\\d:\\d\\d';
+/** What a date may look like right before a time: `03-04`, `4 Mar`, `Mar04`, `3月4日`, `Wed`, `260304`, or any digits that are joined to it. */
+const BEFORE_TIME = [
+  '\\d\\d?[-/.]\\d\\d?\\.?',
+  `(?:\\d{1,4}\\W{0,2})?${MONTH}\\W{0,2}\\d{1,4}|\\d\\d?\\W{0,2}${MONTH}`,
+  '\\d{1,4}(?:\\p{Lo} ?\\d\\d?){1,2}\\p{Lo}',
+  '(?:Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun)(?:day)?',
+  '(?:0[1-9]|[12]\\d|3[01])(?:0[1-9]|1[0-2])[0-3]\\d|0[1-9][0-3]\\d',
+  '\\d{3,8}(?=[T_+@/-])',
+];
+/** `26/03/04`, `4-3-2026` or `04.03.26` anywhere, and no part of an address or of a name. */
+const ANYWHERE = '\\d{1,4}(?:-\\d\\d?-|/\\d\\d?/)\\d{1,4}|\\d\\d\\.\\d\\d\\.\\d{2,4}';
+const DATE = new RegExp(
+  `(?<![\\w./-])(?:(?:${ANYWHERE})(?![\\d./-])|(?:${ANYWHERE}|${BEFORE_TIME.join('|')})(?=[\\W_T]{1,3}${CLOCK}))`,
+  'u',
+);
 /** `12.345` or `20260304-101502`. */
 const COUNTER = /^\+?\d+[.:_T-]\d+[a-z]{0,2}$/i;
 

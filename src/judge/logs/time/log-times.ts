@@ -63,12 +63,19 @@ const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')
 const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
 const [ZONE_AFTER_TIME, ZONE_IN_TIME] = [new RegExp(`^ ?${ANY_ZONE}`), new RegExp(`[\\d ]${ANY_ZONE}`)];
 
+/** Between a date and its time. */
+const JOINER = '[T_+@|,/:-]';
+const GAP = `(?:${JOINER}|,?\\s+(?:[@|-] )?)`;
+const MONTH_AND_DAY = '(?<month>0[1-9]|1[0-2])(?<day>0[1-9]|[12]\\d|3[01])';
+
 const ANY_CLOCK = /\d:\d\d/;
 
 /** The one that matches furthest left in a line is taken. */
 const FORMS: readonly RegExp[] = [
   // 2026-03-04T10:15:02.120Z · 2026/03/04 10:15:02 · 2026-03-04 10:15:02,120
-  `(?<year>\\d{4})[-/.](?<month>\\d\\d)[-/.](?<day>\\d\\d)(?:[T_]|\\s+(?:@ |- )?)${CLOCK}${ZONE}`,
+  `(?<year>\\d{4})[-/.](?<month>\\d\\d?)[-/.](?<day>\\d\\d?)${GAP}${CLOCK}${ZONE}`,
+  // 20260304-10:15:02
+  `(?<year>20\\d\\d)${MONTH_AND_DAY}${GAP}${CLOCK}${ZONE}`,
   // 04/Mar/2026:10:15:02 +0000 · 4 Mar 2026 10:15:02 GMT
   `(?<day>\\d{1,2})[ /-]${MONTH}[ /-](?<year>\\d{4})[: ,]+${CLOCK}${ZONE}`,
   // Wed Mar  4 10:15:02 UTC 2026 · Mar 4, 2026 10:15:02 AM
@@ -82,6 +89,8 @@ const FORMS: readonly RegExp[] = [
   `(?<one>\\d{1,2})/(?<other>\\d{1,2})/(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
   // I0304 10:15:02.120000, as Kubernetes writes it
   `\\b[IWEF](?<month>[01]\\d)(?<day>[0-3]\\d) ${CLOCK}`,
+  // 0304+10:15:02. Before a space, a bar or a comma, four digits are more often a process.
+  `(?<![\\w-])${MONTH_AND_DAY}[T_+-]${HOURS}${SECONDS}`,
   // 10:15:02
   `${HOURS}${SECONDS}${HALF}`,
 ].map((form) => new RegExp(`(?<![\\d:.])${form}(?!\\d)`, 'i'));

@@ -176,7 +176,7 @@ export class LogWords {
       case 'unseen':
         return `${who} seems to have had${key || ' the lock'} (${exit}) while ${second?.who} had it (${next}), and no line says when it had entered. If that line proves a hold, name it with --holds.`;
       case 'no-enter':
-        return `${who} left${key} (${exit}), and no line says when it had entered: others were there before.`;
+        return `${who} left${key} (${exit}), and no line says when it had entered. Either that line is missing, or workers also log this message without the lock, as at their start. In that case, name it under exit-if-held in a source of your own.`;
     }
   }
 }

@@ -12,7 +12,7 @@ import type { LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
 import { NO_NAME, type Roles } from '../reading/roles.ts';
 import type { LogLine } from '../time/chronology.ts';
 import { LogWords, WRITE_DATES } from './log-findings.ts';
-import { oneSided } from './one-sided-logs.ts';
+import { hasOnlyCopies, oneSided } from './one-sided-logs.ts';
 
 export interface LogVerdictOptions {
   readonly judged: JudgedLogs;
@@ -215,15 +215,12 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
     ...judged.missed.map((line) => find(words.missed(line), [line])),
   ];
   if (judged.redelivery) return [...unread, find(REDELIVERED, judged.redelivery)];
-  if (hasOnlyStarts(judged)) return [...unread, ...oneSided(judged).map((text) => find(text, []))];
-  if (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1)
+  if (hasOnlyStarts(judged) || hasOnlyCopies(judged) || (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1))
     return [...unread, ...oneSided(judged).map((text) => find(text, []))];
   if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '')
     return [
       find(
-        logs.some(({ reading }) => reading.hasCopies)
-          ? 'The same lines stand in several logs, and do not say which worker it was. If each worker wrote its own log, they must name it: add the host to each line.'
-          : "These lines do not say which worker it was. Name the field that does, such as --who hostname; or give each worker's log as a file of its own.",
+        "These lines do not say which worker it was. Name the field that does, such as --who hostname; or give each worker's log as a file of its own.",
         [],
       ),
     ];

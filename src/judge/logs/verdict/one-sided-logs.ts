@@ -20,6 +20,13 @@ const hasOnlyThreads = ({ logs, workers }: JudgedLogs): boolean =>
       wording.plainLocks !== undefined && wording.asked.who === undefined && !roles.some(({ who }) => who.some(namesProcess)),
   );
 
+/** Two workers that log in step cannot be told from a log and its copy. */
+export const hasOnlyCopies = ({ logs, workers }: JudgedLogs): boolean =>
+  workers.count === 1 && logs.some(({ reading }) => reading.hasCopies);
+
+const COPIES =
+  'The same lines stand in several logs, and nothing in them tells the workers apart. One log may be a copy of another: if so, add the logs of the other workers.';
+
 const SAY_KEY = 'If the locks have other names than the report says, say where they are with --key.';
 
 const withoutRival = (judged: JudgedLogs): string | undefined => {
@@ -58,6 +65,7 @@ export const oneSided = (judged: JudgedLogs): string[] => {
   const { finder, repeats, haveRivals } = judged;
   if (repeats?.period === EVER && finder.holds === 0) return ['No line says that a job succeeded, so it is unknown how often each ran.'];
   if (finder.holds + finder.exits === 0) return [];
+  if (hasOnlyCopies(judged)) return [COPIES];
   // A lock or an election needs a rival even with --once-per.
   if (repeats && haveRivals === undefined) return [withoutOtherStarts(judged)].filter((reason) => reason !== undefined);
   if (repeats && finder.exits === 0) return [withoutRival(judged)].filter((reason) => reason !== undefined);

@@ -138,11 +138,14 @@ const FORMS = [failedRelease, nounFirst, verbFirst, verbAlone, leading];
 const JOINS = wordSet('and then but so');
 const ANSWERS = wordSet('false failed no 0');
 
+/** The `May` of a date is no verb. */
+const isMonth = (tokens: Tokens, at: number): boolean => wordAt(tokens, at) === 'may' && /^\d/.test(wordAt(tokens, at + 1));
+
 const isTurnedRound = (tokens: Tokens, { change, first, last, names, isIfHeld }: Phrase, message: string): boolean => {
   if (OTHER_LOCKS.has(wordAt(tokens, first - 1))) return true;
   if (isIfHeld) return false;
   for (let at = first - 1; at >= 0 && !tokens[at]?.endsClause && !JOINS.has(wordAt(tokens, at)); at -= 1)
-    if (DENIALS.has(wordAt(tokens, at))) return true;
+    if (DENIALS.has(wordAt(tokens, at)) && !isMonth(tokens, at)) return true;
   if (names.some((at) => [REVERSALS, OTHER_THINGS, DENIALS].some((words) => words.has(wordAt(tokens, at))))) return true;
   const answer = wordAt(tokens, last + (['=', ':'].includes(wordAt(tokens, last + 1)) ? 2 : 1));
   const isOtherThing = names.length === 0 && OTHER_THINGS.has(wordAt(tokens, last + 1)) && WEAK_VERBS.has(wordAt(tokens, first));

@@ -10,6 +10,13 @@ export const isTemplate = (text: string): boolean => /\{(?:[*$]|(?:key|who)(?:\.
 
 export const escapePattern = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
+/** An escaped character, a class of characters, or spaces that no quantifier follows. */
+const SPACES = /\\.|\[(?:\\.|[^\]\\])*\]|(\s+)(?![\s*+?{])/g;
+
+/** A regular expression whose spaces fit any number of spaces. The list of messages also puts spaces around Chinese words. */
+export const withAnySpaces = (source: string): string =>
+  source.replaceAll(SPACES, (text, spaces) => (spaces === undefined ? text : /\p{Script=Han}/u.test(source) ? '\\s*' : '\\s+'));
+
 /** The fixed texts of a template. */
 export const literalsOf = (template: string): string[] => template.split(SLOT).filter((_, at) => at % 2 === 0);
 
@@ -29,7 +36,7 @@ export const templatePattern = (template: string): RegExp => {
   const parts = template.trim().split(SLOT);
   const body = parts.map((part, at) =>
     at % 2 === 0
-      ? escapePattern(part).replaceAll(/\s+/g, /\p{Script=Han}/u.test(part) ? '\\s*' : '\\s+')
+      ? withAnySpaces(escapePattern(part))
       : slotPattern(
           part,
           parts[at - 1] ?? '',
