@@ -1,5 +1,5 @@
 /** Sums up what the scorecard and the hunt showed for one row. */
-import { BREACHES, PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
+import { PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
 import type { Find } from '../harness/observation.ts';
 import type { FindResult, Result } from '../harness/results.ts';
 import type { Row } from './libraries.ts';
@@ -11,19 +11,25 @@ export const SCENARIO_FOR: Readonly<Record<PrecautionName, string>> = {
   'no-lost-signal': 'cut-off-holder',
 };
 
+export interface ExaminedFind extends Find {
+  /** Of `docs/bugs-found.md`. */
+  readonly section: string;
+}
+
 export interface Findings {
   readonly row: Row;
   readonly results: readonly Result[];
-  /** One find for each broken duty. Its scenario is a name, or a file of `finds/`. */
-  readonly bugs: readonly Find[];
-  /** Finds of a hunt that name no broken duty. */
-  readonly otherFinds: readonly Find[];
+  /** One find for each cause that was traced to the library's source. Its scenario is a name, or a file of `finds/`. */
+  readonly bugs: readonly ExaminedFind[];
+  /** Finds that the library's documentation allows. */
+  readonly statedLimits: readonly ExaminedFind[];
+  /** The worker, the machine or redlock-chaos may have caused these, so the page does not name them. */
+  readonly unexamined: readonly Find[];
   readonly lacks: readonly Find[];
   readonly takes: readonly string[];
   /** Scenarios that fail with the built-in lock too. */
   readonly limits: readonly string[];
-  /** Scenarios that fail without a named cause. */
-  readonly otherFailures: readonly string[];
+  /** Scenarios that were inconclusive, or whose failure has no proved cause. */
   readonly undecided: readonly string[];
 }
 
@@ -41,11 +47,18 @@ export const findingsOf = (row: Row, stored: FindResult): Findings => {
   const withVerdict = (...verdicts: string[]) => scenarios.filter(({ verdict }) => verdicts.includes(verdict));
   const unnamed = withVerdict('violated', 'unavailable').filter((one) => !all.some(({ scenario }) => scenario === one.scenario));
   const lacks = finds.filter(({ cause }) => cause in PRECAUTIONS);
+  const examined = (kind: 'bug' | 'limit'): ExaminedFind[] =>
+    finds.flatMap((find) => {
+      const examination = row.examined[find.cause];
+      return examination?.is === kind ? { ...find, section: examination.section } : [];
+    });
+  const isUnexamined = ({ cause }: Find): boolean => !(cause in PRECAUTIONS || cause in row.examined);
   return {
     row,
     results: [run, hunt].flatMap((result) => result ?? []),
-    bugs: finds.filter(({ cause }) => cause in BREACHES),
-    otherFinds: finds.filter(({ cause }) => !(cause in BREACHES || cause in PRECAUTIONS)),
+    bugs: examined('bug'),
+    statedLimits: examined('limit'),
+    unexamined: finds.filter(isUnexamined),
     lacks,
     takes: Object.entries(SCENARIO_FOR)
       .filter(
@@ -53,7 +66,11 @@ export const findingsOf = (row: Row, stored: FindResult): Findings => {
       )
       .map(([name]) => name),
     limits: unnamed.filter(({ isLimit }) => isLimit).map(({ scenario }) => scenario),
-    otherFailures: unnamed.filter(({ isLimit }) => !isLimit).map(({ scenario }) => scenario),
-    undecided: withVerdict('inconclusive', 'unknown').map(({ scenario }) => scenario),
+    undecided: [
+      ...unnamed.filter(({ isLimit }) => !isLimit),
+      ...withVerdict('inconclusive', 'unknown'),
+      ...(run?.finds ?? []).filter(isUnexamined),
+      ...(hunted.some(isUnexamined) ? [{ scenario: 'hunt' }] : []),
+    ].map(({ scenario }) => scenario),
   };
 };

@@ -5,6 +5,14 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { type Recipe, recipeSchema } from '../harness/build-worker.ts';
 
+/** What the library's source and documentation say of a find. */
+const examinationSchema = z.strictObject({
+  /** `limit`: the library's documentation allows it. */
+  is: z.enum(['bug', 'limit']),
+  /** The anchor of its section in `docs/bugs-found.md`. */
+  section: z.string(),
+});
+
 const rowSchema = z.strictObject({
   on: z.string(),
   /** The worker's argument. */
@@ -12,6 +20,8 @@ const rowSchema = z.strictObject({
   /** Replaces the worker's program, whose sources it may use. */
   program: z.string().optional(),
   setting: z.string().optional(),
+  /** By cause. The page names only these finds. */
+  examined: z.record(z.string(), examinationSchema).default({}),
 });
 
 const librarySchema = z.strictObject({

@@ -1,4 +1,5 @@
 # The libraries of docs/libraries.md. A row without a `setting` uses the library as its README first shows it.
+# List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/bugs-found.md.
 - name: redis-py
   title: redis-py
   language: Python
@@ -69,8 +70,14 @@
   usage: "`acquire()` and `release()`"
   note: Its README describes this beta. The last stable release is 4.2.0.
   rows:
-    - { on: independent }
-    - { on: independent, variant: using, setting: "`using()`, and its signal" }
+    - on: independent
+      examined:
+        "liveness:lost-wake-up": { is: bug, section: redlock-acquire-hangs-after-a-tied-vote }
+    - on: independent
+      variant: using
+      setting: "`using()`, and its signal"
+      examined:
+        "continuity:ignored-refusal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
 
 - name: sesamecare-redlock
   title: "@sesamecare-oss/redlock"
@@ -79,8 +86,14 @@
   worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: "@sesamecare-oss/redlock", with: { ioredis: "5.11.1" } }
   usage: "`acquire()` and `release()`"
   rows:
-    - { on: independent }
-    - { on: independent, variant: using, setting: "`using()`, and its signal" }
+    - on: independent
+      examined:
+        "liveness:lost-wake-up": { is: bug, section: redlock-acquire-hangs-after-a-tied-vote }
+    - on: independent
+      variant: using
+      setting: "`using()`, and its signal"
+      examined:
+        "continuity:ignored-refusal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
 
 - name: redis-semaphore
   title: redis-semaphore
@@ -100,7 +113,11 @@
   usage: "`createRedlock()`, `acquire()` and `release()`"
   rows:
     - { on: independent }
-    - { on: independent, variant: using, setting: "`using()`, and its signal" }
+    - on: independent
+      variant: using
+      setting: "`using()`, and its signal"
+      examined:
+        "residue:still-renewed": { is: bug, section: redlock-universal-using-renews-after-it-has-returned }
 
 - name: node-etcd3
   title: etcd3
@@ -111,7 +128,11 @@
   note: Its election has [a bug](bugs-found.md#etcd3-a-candidate-waits-for-its-own-key) that depends on a race, which a hunt can miss.
   rows:
     - { on: etcd-single }
-    - { on: etcd-single, variant: election, setting: "`election()`, and the campaign's `error` event" }
+    - on: etcd-single
+      variant: election
+      setting: "`election()`, and the campaign's `error` event"
+      examined:
+        "liveness:lost-wake-up": { is: bug, section: etcd3-a-candidate-waits-for-its-own-key }
 
 - name: redsync
   title: redsync
@@ -145,7 +166,10 @@
   worker: { sources: [rueidislock.go], package: github.com/redis/rueidis }
   usage: "`WithContext()` with `KeyMajority: 1`; the work stops when the context ends"
   rows:
-    - { on: single }
+    - on: single
+      examined:
+        "liveness:lost-wake-up": { is: bug, section: rueidislock-withcontext-waits-for-a-free-lock }
+        "liveness:no-reconnect": { is: bug, section: rueidislock-withcontext-waits-for-a-free-lock }
 
 - name: etcd-concurrency
   title: etcd `concurrency`
@@ -165,7 +189,11 @@
   usage: "`Lock()`, and `Unlock()` until it succeeds"
   rows:
     - { on: zookeeper-single }
-    - { on: zookeeper-single, variant: listening, setting: work that stops at `StateDisconnected` }
+    - on: zookeeper-single
+      variant: listening
+      setting: work that stops at `StateDisconnected`
+      examined:
+        "residue:abandoned-entry": { is: bug, section: go-zookeeper-a-failed-lock-leaves-its-node }
 
 - name: consul-api
   title: Consul's API
@@ -185,7 +213,9 @@
   usage: "`leaderelection` with `ReleaseOnCancel`; the work stops when the context ends"
   note: This is the newest release that builds with Go 1.26.8. Its documentation says that it does not guarantee a single leader.
   rows:
-    - { on: kubernetes }
+    - on: kubernetes
+      examined:
+        "false-extension": { is: limit, section: client-go-a-paused-leader-leads-again }
 
 - name: redisson
   title: Redisson
@@ -193,12 +223,18 @@
   version: "4.8.0"
   worker: { sources: [RedissonWorker.java], package: "org.redisson:redisson", with: { "org.slf4j:slf4j-simple": "2.0.17" } }
   usage: "`RLock.lock()`, with its watchdog"
-  note: It asks `WAIT` for all replicas, and by design refuses the lock only if none confirms. So a failover to a lagging replica can lose the lock.
+  note: It asks `WAIT` for all replicas, and refuses the lock only if none confirms. Its manual says that a client "never keeps a lock that was not safely replicated".
   rows:
     - { on: single }
-    - { on: sentinel }
+    - on: sentinel
+      examined:
+        "grant:ignored-wait": { is: bug, section: redisson-one-replica-is-enough }
     - { on: single, variant: fenced, program: RedissonFencedWorker.java, setting: "`RFencedLock`, and a resource that checks its token" }
-    - { on: single, variant: threads, setting: two threads that may be interrupted }
+    - on: single
+      variant: threads
+      setting: two threads that may be interrupted
+      examined:
+        "residue:still-renewed": { is: bug, section: redisson-an-interrupted-lock-keeps-its-grant }
 
 - name: curator
   title: Curator
@@ -219,7 +255,7 @@
     sources: [ShedLockWorker.java]
     package: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"
     with: { "org.postgresql:postgresql": "42.7.8", "org.slf4j:slf4j-simple": "2.0.17" }
-  usage: "`JdbcTemplateLockProvider` with `usingDbTime()`"
+  usage: "`JdbcTemplateLockProvider` with `usingDbTime()`, and `withLockedByValue()` to [give each contender its own name](bugs-found.md#shedlock-contenders-on-one-host-share-a-name)"
   note: Its `KeepAliveLockProvider` renews only leases of 30 s or more, and was not run.
   rows:
     - { on: postgresql-single }
@@ -235,7 +271,12 @@
   usage: "`RedisLockRegistry`, through Lettuce"
   rows:
     - { on: single }
-    - { on: single, variant: renewing, program: SpringRenewingWorker.java, setting: "`setRenewalTaskScheduler()`" }
+    - on: single
+      variant: renewing
+      program: SpringRenewingWorker.java
+      setting: "`setRenewalTaskScheduler()`"
+      examined:
+        "residue:still-renewed": { is: bug, section: spring-integration-renewal-outlives-a-failed-release }
 
 - name: rslock
   title: rslock

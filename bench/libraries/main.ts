@@ -51,6 +51,8 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const stored = benchmark.results();
   const findings = rows.map((row) => findingsOf(row, stored));
   if (findings.every(({ results }) => results.length === 0)) throw new Error('no results are stored, so no page was written');
+  for (const { row, unexamined } of findings)
+    for (const { cause } of unexamined) console.log(`${row.name}: ${cause} stays off the page until libraries.yaml lists it as examined`);
   writeFileSync(benchmark.page, renderPage(findings));
   console.log(`wrote ${benchmark.page}`);
 };

@@ -1,11 +1,11 @@
-/** Renders `docs/libraries.md`. Every statement about a library comes from a stored result. */
+/** Renders `docs/libraries.md`. Every statement about a library comes from a stored result, and every bug was also examined. */
 import { BREACHES, type BreachName, PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { plural } from '../../src/model/phrases.ts';
 import { code, methodsOf, table } from '../harness/markdown.ts';
 import type { Find } from '../harness/observation.ts';
 import type { Result } from '../harness/results.ts';
-import { type Findings, SCENARIO_FOR } from './findings.ts';
+import { type ExaminedFind, type Findings, SCENARIO_FOR } from './findings.ts';
 import type { Row } from './libraries.ts';
 
 const COLUMNS: Readonly<Record<PrecautionName, string>> = {
@@ -17,12 +17,15 @@ const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 
 const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.
-[Bugs found](bugs-found.md) says which bugs were traced to the source and reproduced. The machine was busy, which alone can fail \`retry-storm\` or leave a scenario undecided.`;
+The page names a bug only after it was traced to the library's source. [Bugs found](bugs-found.md) has the evidence for each.`;
 
-const LEGEND = `A *bug* is a [broken duty](verdicts.md). A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
+const LEGEND = `A *bug* is a [broken duty](verdicts.md#bugs-precautions-and-limits). No duty is judged on PostgreSQL or Kubernetes. A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
 *Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;
 
-const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes this page. It has the [needs and options](real-bugs.md#run-it) of the other benchmark.
+const EACH_LIBRARY = `Run the commands in a clone, after \`npm install\`.
+*Not decided* says nothing about the library. Such a run was inconclusive, or it failed for a reason that is not proved or not examined. The machine was busy, which alone can cause that.`;
+
+const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes this page. A new find appears once its row in \`bench/libraries/libraries.yaml\` lists it under \`examined\`. The command has the [needs and options](real-bugs.md#run-it) of the other benchmark.
 To compare your own candidates in one table: \`run --lock ./a.mjs,./b.mjs\`.`;
 
 const titleOf = ({ library }: Row): string => `${library.title} ${library.version}`;
@@ -52,34 +55,39 @@ const precautionCell = (rows: readonly Findings[], name: string): string => {
   if (lacking.length > 0) return 'no';
   const scenario = SCENARIO_FOR[name as PrecautionName];
   const runs = rows.flatMap(({ results }) => results.flatMap(({ scenarios = [] }) => scenarios)).filter((run) => run.scenario === scenario);
-  if (runs.some(({ verdict }) => verdict === 'violated')) return `fails \`${scenario}\``;
   return runs.length > 0 ? 'not decided' : '–';
+};
+
+const UNREAD_SERVERS = /^(?:postgresql|kubernetes)/;
+
+const bugsCell = (rows: readonly Findings[]): string => {
+  const causes = code(rows.flatMap(({ bugs }) => bugs).map(({ cause }) => cause));
+  if (causes !== '') return causes;
+  if (!rows.some(isMeasured)) return '–';
+  if (rows.every(({ row }) => UNREAD_SERVERS.test(row.on))) return 'not judged';
+  return rows.some(({ unexamined }) => unexamined.length > 0) ? 'not decided' : 'none found';
 };
 
 const cellsOf = (rows: readonly [Findings, ...Findings[]]): string[] => {
   const [{ row }] = rows;
-  const causes = code(rows.flatMap(({ bugs, otherFinds }) => [...bugs, ...otherFinds]).map(({ cause }) => cause));
   return [
     titleOf(row),
     row.library.language,
     code(rows.map((one) => one.row.on)),
-    rows.some(isMeasured) ? causes || 'none found' : '–',
+    bugsCell(rows),
     ...Object.keys(COLUMNS).map((name) => precautionCell(rows, name)),
     effortOf(rows.flatMap(({ results }) => results)),
   ];
 };
 
-/** Fewer bugs come first, then more precautions, then fewer other failures. */
+/** Fewer bugs come first, then more precautions. */
 const byMerit = (one: Findings, other: Findings): number =>
-  one.bugs.length - other.bugs.length ||
-  other.takes.length - one.takes.length ||
-  one.lacks.length - other.lacks.length ||
-  one.otherFailures.length + one.otherFinds.length - other.otherFailures.length - other.otherFinds.length;
+  one.bugs.length - other.bugs.length || other.takes.length - one.takes.length || one.lacks.length - other.lacks.length;
 
-const candidateInWords = ({ row, bugs, takes, lacks }: Findings): string =>
+const candidateInWords = ({ row, bugs, unexamined, takes, lacks }: Findings): string =>
   [
     `- **${titleOf(row)}**: ${row.library.usage}${row.setting ? `, with ${row.setting}` : ''}.`,
-    bugs.length === 0 ? 'No bug was found.' : `Bugs: ${code(bugs.map(({ cause }) => cause))}.`,
+    ...(bugs.length > 0 ? [`Bugs: ${code(bugs.map(({ cause }) => cause))}.`] : unexamined.length > 0 ? [] : ['No bug was found.']),
     ...(takes.length > 0 ? [`It ${takes.map(precautionOf).join(' and ')}.`] : []),
     ...lacks.map(({ cause }) => `${PRECAUTIONS[cause as PrecautionName]}.`),
   ].join(' ');
@@ -101,18 +109,16 @@ const pythonOnSentinel = (all: readonly Findings[]): string[] => {
   ];
 };
 
+const linked = (text: string, { section }: ExaminedFind): string => `[${text}](bugs-found.md#${section})`;
+
 const rowInWords = (findings: Findings): string => {
-  const { row, bugs, otherFinds, lacks, limits, otherFailures, undecided } = findings;
+  const { row, bugs, statedLimits, lacks, limits, undecided } = findings;
   const shown = (text: string, { scenario }: Find) => `${text}: ${showCommand(row, scenario)}`;
   const listed = (title: string, names: readonly string[]) => (names.length > 0 ? [`${title}: ${code(names)}.`] : []);
-  const rest = [
-    ...listed('Failed without a named cause', otherFailures),
-    ...listed('Limits of every lock there', limits),
-    ...listed('Not decided', undecided),
-  ];
+  const rest = [...listed('Limits of every lock there', limits), ...listed('Not decided', undecided)];
   const lines = [
-    ...bugs.map((find) => shown(`**Bug.** ${BREACHES[find.cause as BreachName].title}`, find)),
-    ...otherFinds.map((find) => shown(`A hunt found \`${find.cause}\`, and named no broken duty`, find)),
+    ...bugs.map((find) => shown(`**${linked('Bug', find)}.** ${BREACHES[find.cause as BreachName]?.title ?? code([find.cause])}`, find)),
+    ...statedLimits.map((find) => shown(`${linked('A limit', find)} that its documentation states`, find)),
     ...lacks.map((find) => shown(PRECAUTIONS[find.cause as PrecautionName], find)),
     ...(rest.length > 0 ? [rest.join(' ')] : []),
   ];
@@ -142,7 +148,7 @@ export const renderPage = (findings: readonly Findings[]): string => {
     ),
     LEGEND,
     '## Each library',
-    'Run the commands in a clone, after `npm install`.',
+    EACH_LIBRARY,
     ...libraries.flatMap(libraryInWords),
     '## Methods',
     methods.list,

@@ -1,6 +1,7 @@
 // ShedLock's JdbcTemplateLockProvider on PostgreSQL, with the database's clock, as its README recommends.
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
@@ -16,7 +17,9 @@ public class ShedLockWorker {
   public static void main(String[] variants) {
     var database = new JdbcTemplate(new DriverManagerDataSource(System.getenv("JDBC_DATABASE_URL")));
     database.execute(CREATE_TABLE);
-    var configuration = JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(database).usingDbTime().build();
+    // The default owner is the host name, which all contenders share here. A release would then match another contender's row.
+    var configuration = JdbcTemplateLockProvider.Configuration.builder()
+        .withJdbcTemplate(database).usingDbTime().withLockedByValue(UUID.randomUUID().toString()).build();
     var executor = new DefaultLockingTaskExecutor(new JdbcTemplateLockProvider(configuration));
     Runnable task = Protocol::work;
     Protocol.serve(() ->
