@@ -12,6 +12,10 @@ type OpenExchange = (path: string) => Exchange;
 
 const UNKNOWN = 2;
 
+/** The gateway takes the id of a lease as a number too, which `JSON.parse` would round. Its own replies have strings. */
+const withExactIntegers = (json: string): string =>
+  json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.eE+-]+/g, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token));
+
 const grpcReader = (open: OpenExchange): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
   const streams = new Map<number, Exchange>();
@@ -62,7 +66,7 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
           asking = open(path);
           unanswered.push(asking);
         }
-        return asking?.request(() => jsonFields(JSON.parse(body)), newRequest());
+        return asking?.request(() => jsonFields(JSON.parse(withExactIntegers(body))), newRequest());
       }),
     repliesIn: (chunk) =>
       described(messages.server.read(chunk), ({ start: [, status], body, continues }) => {

@@ -47,8 +47,8 @@ it("reads Python's gRPC, with a watch, a keep-alive and an error", () => {
   `);
 });
 
-const post = (path: string, body: object): Traffic[number] => {
-  const json = JSON.stringify(body);
+const post = (path: string, body: object | string): Traffic[number] => {
+  const json = typeof body === 'string' ? body : JSON.stringify(body);
   return ['client', Buffer.from(`POST /v3/${path} HTTP/1.1\r\nContent-Length: ${json.length}\r\n\r\n${json}`)];
 };
 
@@ -78,6 +78,11 @@ it("reads the gateway's JSON, and each message of its streams", () => {
       3 error: no leader
     4 other: grant"
   `);
+});
+
+it("reads a lease's id exactly if it comes as a number", () => {
+  const revoke = post('lease/keepalive', '{"note":"\\" 12345678901234567","ID":7587890916386477323}');
+  expect(replay(etcdTap, 'orders', [revoke])).toBe(`1 heartbeat: LeaseKeepAlive ${7587890916386477323n.toString(16)}`);
 });
 
 it('gives up on TLS', () => {
