@@ -12,7 +12,8 @@ export const isTapLine = (line: string): boolean => line.startsWith(TAP_LINE);
 export class Tail implements Disposable {
   readonly #fd: number;
   readonly #buffer = Buffer.alloc(CHUNK);
-  #rest = Buffer.alloc(0);
+  /** The beginning of a line that is not complete. */
+  readonly #rest: Buffer[] = [];
 
   constructor(file: string) {
     this.#fd = openSync(file, 'r');
@@ -33,15 +34,11 @@ export class Tail implements Disposable {
     for (;;) {
       const length = readSync(this.#fd, this.#buffer);
       if (length === 0) return lines;
-      const data = Buffer.concat([this.#rest, this.#buffer.subarray(0, length)]);
+      const data = this.#buffer.subarray(0, length);
       const end = data.lastIndexOf(0x0a) + 1;
-      this.#rest = data.subarray(end);
-      lines.push(
-        ...data
-          .toString('utf8', 0, end)
-          .split('\n')
-          .filter((line) => line !== ''),
-      );
+      const complete = end === 0 ? '' : Buffer.concat([...this.#rest.splice(0), data.subarray(0, end)]).toString();
+      for (const line of complete.split('\n')) if (line !== '') lines.push(line);
+      if (end < length) this.#rest.push(Buffer.from(data.subarray(end)));
     }
   }
 
