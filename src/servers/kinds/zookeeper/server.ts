@@ -59,7 +59,8 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   }
 
   async #monitored(): Promise<(name: string) => number> {
-    const answer = await this.wordWhileServing('mntr', 'zk_uptime');
+    // Of the two values that we read, this one comes later.
+    const answer = await this.wordWhileServing('mntr', 'zk_ephemerals_count');
     return (name) => Number(new RegExp(`^${name}\\t([\\d.]+)$`, 'm').exec(answer)?.[1] ?? 0);
   }
 
