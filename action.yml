@@ -24,11 +24,19 @@ runs:
       run: '"$GITHUB_ACTION_PATH/bin/action/run"'
       env:
         REDLOCK_CHAOS_ARGUMENTS: ${{ inputs.run }}
+    # Two calls of a reusable workflow have the same job and index, so the artifact's name has a random part for each job.
+    - id: artifact
+      if: always()
+      shell: bash
+      run: |
+        file=$RUNNER_TEMP/redlock-chaos-artifact
+        [ -s "$file" ] || printf '%04x%04x' "$RANDOM" "$RANDOM" >"$file"
+        echo "suffix=$(<"$file")" >>"$GITHUB_OUTPUT"
     - if: always()
       uses: actions/upload-artifact@v7
       with:
         # Each job has its own, and a second use in one job adds to the same folder.
-        name: redlock-chaos-${{ github.job }}-${{ strategy.job-index }}
+        name: redlock-chaos-${{ github.job }}-${{ strategy.job-index }}-${{ steps.artifact.outputs.suffix }}
         overwrite: true
         path: .redlock-chaos
         include-hidden-files: true
