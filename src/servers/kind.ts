@@ -72,7 +72,8 @@ export interface ClientSupport {
 /** What is enough for servers that run already. */
 export interface ConnectedKind {
   readonly roles: readonly NodeRole[];
-  connect(name: string, endpoint: Endpoint): Server;
+  /** `isExternal`: it is a server of the user. */
+  connect(name: string, endpoint: Endpoint, isExternal?: boolean): Server;
   /** Connects a probe. `server` is asked whether its commands have arrived. */
   probe(name: string, endpoint: Endpoint, server: Server): Probe;
   /** Absent if custom locks are not supported. */

@@ -111,7 +111,7 @@ const connect = (runtime: Runtime, { name, role, namespace, port }: NodePlan): N
 const connectExternal = ({ name, role, endpoint }: ExternalNode): Node => ({
   name,
   role,
-  server: kindOf(role).connect(name, endpoint),
+  server: kindOf(role).connect(name, endpoint, true),
   runs: async () => true,
 });
 

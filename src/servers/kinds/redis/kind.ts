@@ -14,7 +14,7 @@ export const redis: ServerKind = {
     paths: { 'redis-server': '/usr/bin/redis-server', sh: '/bin/sh', sleep: '/bin/sleep', cat: '/bin/cat' },
     versionVariable: 'REDIS_VERSION',
   },
-  connect: (name, endpoint) => new RedisServer(name, endpoint),
+  connect: (name, endpoint, isExternal) => new RedisServer(name, endpoint, isExternal),
   probe: (name, endpoint, server) => new RedisProbe(name, endpoint, server as RedisServer),
   clients: redisClients,
   async check(roles, program) {

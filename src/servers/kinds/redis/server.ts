@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { messageOf } from '../../../model/errors.ts';
-import type { ObservedKey } from '../../../model/event.ts';
+import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';
@@ -31,6 +31,9 @@ import { WATCH_CLIENT } from './watch-client.ts';
 const WORK = 'local x = 0 for i = 1, 500000 do x = x + i end return x';
 /** PTTL's reply for a missing key. */
 const GONE = -2;
+const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack(ARGV, 2))";
+/** A larger hash is no lock. */
+const MOST_FIELDS = 1_000;
 const MORE_REPLICAS = 1_000;
 const MARKER = 'redlock-chaos:marker';
 /** One script, since a separate deletion would be a second write. If the disk is busy, Redis postpones writes for two seconds from the first one. */
@@ -47,9 +50,12 @@ const CONTENTS: Readonly<Record<string, readonly [command: string, ...words: str
 export class RedisServer extends RedisConnection implements Server {
   readonly #name: string;
   readonly #endpoint: Endpoint;
+  /** A server of the user, whose other databases are not ours to read. */
+  readonly #isExternal: boolean;
 
-  constructor(name: string, endpoint: Endpoint) {
+  constructor(name: string, endpoint: Endpoint, isExternal = false) {
     super(name, endpoint);
+    this.#isExternal = isExternal;
     this.#name = name;
     this.#endpoint = endpoint;
   }
@@ -65,9 +71,19 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async process(): Promise<ServerProcess> {
-    // A sentinel has no DBSIZE.
-    const [info, keys] = await Promise.all([this.info('server'), this.call('DBSIZE').catch(() => 0)]);
-    return { id: /run_id:(\S+)/.exec(info)?.[1] ?? '', keys: Number(keys) };
+    const [info, databases] = await Promise.all([this.info('server'), this.#databases()]);
+    return { id: /run_id:(\S+)/.exec(info)?.[1] ?? '', keys: databases.reduce((sum, { size }) => sum + size, 0) };
+  }
+
+  /** The databases that have keys. */
+  async #databases(): Promise<readonly { readonly db: number; readonly size: number }[]> {
+    const lines = (await this.info('keyspace')).matchAll(/^db(\d+):keys=(\d+)/gm);
+    return [...lines].map(([, db, size]) => ({ db: Number(db), size: Number(size) }));
+  }
+
+  /** A script reads other databases, so the connection never leaves its own. */
+  #read(db: number, ...words: [command: string, ...string[]]): Promise<unknown> {
+    return db === (this.#endpoint.db ?? 0) ? this.call(...words) : this.call('EVAL', READ_IN_DATABASE, 0, db, ...words);
   }
 
   async time(): Promise<ClockReading> {
@@ -75,26 +91,43 @@ export class RedisServer extends RedisConnection implements Server {
     return exactReading(Number(seconds) * 1_000 + Number(micros) / 1_000);
   }
 
+  /** The key in the first database that has it. */
   async observe(key: string): Promise<ObservedKey> {
-    const value = this.call('GET', key).catch((error: unknown) => {
-      if (!messageOf(error).includes('WRONGTYPE')) throw error;
-      return this.#content(key);
-    });
-    const [content, pttl] = await Promise.all([value, this.call('PTTL', key)]);
+    const own = this.#endpoint.db ?? 0;
+    const [inOwn, databases] = await Promise.all([this.#observeIn(own, key), this.#isExternal ? [] : this.#databases()]);
+    if (inOwn) return inOwn;
+    const inOthers = await Promise.all(databases.flatMap(({ db }) => (db === own ? [] : this.#observeIn(db, key))));
+    return inOthers.find((state) => state !== null) ?? null;
+  }
+
+  async #observeIn(db: number, key: string): Promise<ObservedKey> {
+    const [string, pttl] = await Promise.all([
+      this.#read(db, 'GET', key).catch((error: unknown) => {
+        if (!messageOf(error).includes('WRONGTYPE')) throw error;
+      }),
+      this.#read(db, 'PTTL', key),
+    ]);
     // The key may have expired between the two commands.
-    return content === null || pttl === GONE ? null : { value: String(content), pttl: Number(pttl) };
+    if (string === null || pttl === GONE) return null;
+    if (string !== undefined) return { value: String(string), pttl: Number(pttl) };
+    const type = String(await this.#read(db, 'TYPE', key));
+    const words = await this.#words(db, key, type);
+    if (type === 'none' || words?.length === 0) return null;
+    const left = words && type === 'hash' && pttl === FOR_EVER ? await this.#timeOfFields(db, key, words) : Number(pttl);
+    return { value: words?.join(' ') ?? type, pttl: left };
   }
 
-  /** The value of a key that is no string. */
-  async #content(key: string): Promise<string | null> {
-    const type = String(await this.call('TYPE', key));
-    if (type === 'none') return null;
-    return (await this.#words(key, type))?.join(' ') ?? type;
+  /** Since Redis 7.4, a hash also ends when its last field expires. */
+  async #timeOfFields(db: number, key: string, words: readonly string[]): Promise<Millis> {
+    const fields = words.filter((_, index) => index % 2 === 0);
+    if (fields.length > MOST_FIELDS) return FOR_EVER;
+    const times = (await this.#read(db, 'HPTTL', key, 'FIELDS', String(fields.length), ...fields).catch(() => [FOR_EVER])) as number[];
+    return times.includes(FOR_EVER) ? FOR_EVER : Math.max(0, ...times);
   }
 
-  async #words(key: string, type: string): Promise<readonly string[] | undefined> {
+  async #words(db: number, key: string, type: string): Promise<readonly string[] | undefined> {
     const [command, ...words] = CONTENTS[type] ?? [];
-    return command === undefined ? undefined : [await this.call(command, key, ...words)].flat().map(String);
+    return command === undefined ? undefined : [await this.#read(db, command, key, ...words)].flat().map(String);
   }
 
   async follows(): Promise<boolean> {
@@ -103,18 +136,24 @@ export class RedisServer extends RedisConnection implements Server {
 
   /** KEYS blocks Redis, so this is only for servers with few keys. */
   async keys(): Promise<readonly string[]> {
-    return (await this.call('KEYS', '*')) as string[];
+    return [...new Set((await this.#keysWithDatabase()).map(({ key }) => key))];
+  }
+
+  async #keysWithDatabase(): Promise<readonly { readonly db: number; readonly key: string }[]> {
+    const keysIn = async ({ db }: { db: number }) => ((await this.#read(db, 'KEYS', '*')) as string[]).map((key) => ({ db, key }));
+    const databases = this.#isExternal ? [{ db: this.#endpoint.db ?? 0 }] : await this.#databases();
+    return (await Promise.all(databases.map(keysIn))).flat();
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
-    const places = await Promise.all((await this.keys()).map((key) => this.#placesIn(key)));
+    const places = await Promise.all((await this.#keysWithDatabase()).map(({ db, key }) => this.#placesIn(db, key)));
     return new Map(places.flat());
   }
 
-  async #placesIn(key: string): Promise<readonly (readonly [place: string, value: string])[]> {
-    const type = String(await this.call('TYPE', key));
-    const words = await this.#words(key, type);
-    if (words === undefined) return [[key, String(await this.call('GET', key).catch(() => type))]];
+  async #placesIn(db: number, key: string): Promise<readonly (readonly [place: string, value: string])[]> {
+    const type = String(await this.#read(db, 'TYPE', key));
+    const words = await this.#words(db, key, type);
+    if (words === undefined) return [[key, String(await this.#read(db, 'GET', key).catch(() => type))]];
     if (type !== 'hash') return words.map((word) => [`${key} ${word}`, '']);
     return words.flatMap((field, index) => (index % 2 === 0 ? [[`${key} ${field}`, words[index + 1] ?? ''] as const] : []));
   }
