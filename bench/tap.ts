@@ -3,10 +3,12 @@
  * - `npx tsx bench/tap.ts grants [seconds]`: grants a second of two redis-py loops through the tap, and of the same loops on their links alone.
  * - `npx tsx bench/tap.ts scorecard [rounds]`: the scorecard of `init python` on one Redis, now and at the last commit without the tap.
  * - `npx tsx bench/tap.ts memory [seconds]`: the command's memory and the history's size, during one long run of a busy lock.
+ * - `npx tsx bench/tap.ts growth [factor]`: the tap's processor time for a large value, a long reply and a busy cache, and for that many times as much.
  */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -14,6 +16,7 @@ import { ownLocks } from '../src/cli/own-locks.fixture.ts';
 import { newOrigin } from '../src/model/time.ts';
 import type { LockServers } from '../src/model/topology.ts';
 import { openTestRuntime } from '../src/servers/cluster.fixture.ts';
+import { encodeCommand } from '../src/servers/kinds/redis/tap/resp-reader.ts';
 import { openTap } from '../src/servers/open-tap.ts';
 import { readComposeFile } from '../src/servers/runtime/compose/file.ts';
 import { planCluster } from '../src/servers/runtime/compose/plan-cluster.ts';
@@ -76,6 +79,47 @@ const grants = async (seconds = 10): Promise<void> => {
   }
 };
 
+const LIST = 'local ids = {} for id = 1, ARGV[1] do ids[id] = tostring(id) end return ids';
+const page = (number: number): Buffer =>
+  encodeCommand(...(number % 2 ? ['GET', `order:${number - 1}:page`] : ['SET', `order:${number}:page`, 'x']));
+
+const TRAFFIC: readonly (readonly [what: string, amount: number, requests: (amount: number) => Buffer[]])[] = [
+  ['MB in one value', 10, (size) => [encodeCommand('SET', 'report', 'x'.repeat(size * 1e6)), encodeCommand('GET', 'report')]],
+  ['elements in one reply', 100_000, (size) => [encodeCommand('EVAL', LIST, '0', String(size))]],
+  ['requests of a cache', 40_000, (count) => Array.from({ length: count }, (_, number) => page(number))],
+];
+
+const growth = async (factor = 5): Promise<void> => {
+  const plan = planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [], outages: false });
+  await using runtime = await openTestRuntime('local');
+  await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
+  const [history, keys] = [join(folder, 'history.jsonl'), { exact: [], patterns: ['order:*'], acquires: ['SET NX'] }];
+  let onWrite = (): void => {};
+  const options = { history, keys, origin: newOrigin(), contenders: CONTENDERS, onWrite: () => onWrite(), onFailure: console.error };
+  await using tap = await openTap(cluster, plan, options);
+  const { host = '', port = 0 } = tap.tapped('c1', cluster.serversFor('c1')).nodes[0]?.address ?? {};
+  let locks = 0;
+  /** In milliseconds. A lock follows the traffic, and its change shows that the watch has read everything. */
+  const cpuFor = async (requests: readonly Buffer[]): Promise<number> => {
+    const key = `order:${++locks}`;
+    const bytes = Buffer.concat([...requests, encodeCommand('SET', key, 'c1', 'NX'), encodeCommand('QUIT')]);
+    const [socket, before] = [connect(port, host).resume(), process.cpuUsage()];
+    const isWatched = new Promise<void>((resolve) => {
+      onWrite = () => void (readFileSync(history, 'utf8').includes(`"key":"${key}"`) && resolve());
+    });
+    socket.write(bytes);
+    await Promise.all([once(socket, 'close'), isWatched]);
+    const { user, system } = process.cpuUsage(before);
+    return Math.round((user + system) / 1_000);
+  };
+  for (const [what, amount, requests] of TRAFFIC) {
+    await cpuFor(requests(amount)); // warms the code up
+    const [small, large] = [await cpuFor(requests(amount)), await cpuFor(requests(factor * amount))];
+    console.log(`${factor * amount} ${what}: ${large} ms, ${(large / small).toFixed(1)} times the time for ${amount}`);
+  }
+  console.log(`history: ${Math.round(statSync(history).size / 1_024)} KB`);
+};
+
 const scorecard = (rounds = 3): void => {
   const git = (...words: string[]): Buffer => execFileSync('git', words, { cwd: ROOT, maxBuffer: 1 << 30 });
   const firstWithTap = String(git('log', '--diff-filter=A', '--format=%H', '--', 'src/servers/tap-thread.ts')).trim();
@@ -111,10 +155,10 @@ stories:
 };
 
 const [name = '', amount] = process.argv.slice(2);
-const measure = new Map(Object.entries({ grants, scorecard, memory })).get(name);
+const measure = new Map(Object.entries({ grants, scorecard, memory, growth })).get(name);
 try {
   if (measure) await measure(amount === undefined ? undefined : Number(amount));
-  else console.error('usage: npx tsx bench/tap.ts grants|scorecard|memory [amount]');
+  else console.error('usage: npx tsx bench/tap.ts grants|scorecard|memory|growth [amount]');
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

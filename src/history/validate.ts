@@ -166,10 +166,12 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     shape: text,
     listens: optional(isTrue),
     setsExpiry: optional(isTrue),
+    omitted: optional(count),
   }),
   reply: fields({ ...onConnection, request: optional(count), text, error: optional(isTrue), injected: optional(isTrue) }),
   change: fields({
     node: optional(text),
+    db: optional(count),
     key: text,
     entry: optional(text),
     what: oneOf(...CHANGES),
@@ -183,6 +185,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     replicated: optional(isTrue),
   }),
   watch: fields({ node: optional(text), state: oneOf('on', 'off') }),
+  unreadable: fields(onConnection),
+  'tap-overloaded': fields({ from: number, rate: number }),
   'tap-full': () => true,
   end: fields({ counts: values(count) }),
 };

@@ -23,6 +23,7 @@ import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
 import { type Explanation, explainOverlap, explainWithoutOverlap } from './explain/why.ts';
+import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
 import { type DecidingCheck, type Judgement, judge } from './verdict/judge.ts';
@@ -47,7 +48,9 @@ const readersOf = (begin: Begin | undefined) => {
   const narrator = new Narrator(facts);
   const inconclusiveReasons = new InconclusiveReasons(run);
   const conversation = new Conversation(run);
+  const blindSpot = new BlindSpot(run);
   for (const { on } of [
+    blindSpot,
     conversation,
     facts,
     facts.ungrantedEntries,
@@ -59,7 +62,7 @@ const readersOf = (begin: Begin | undefined) => {
   ])
     dispatcher.add(on);
   const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
-  return { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons };
+  return { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons, blindSpot };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
@@ -74,16 +77,16 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
     }
     readers.dispatcher.dispatch(event, line);
   });
-  const { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons } = readers;
+  const { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons, blindSpot } = readers;
   dispatcher.end(reader.count);
   const concluded: DecidingCheck[] = [];
   for (const checker of checkers) concluded.push(withoutRefutableFindings(checker.conclude(dispatcher.lastAt, concluded), reader.holes));
   // A duty may be proved by a line that is absent, so it needs every line up to the last.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   facts.evidence = isWhole ? conversation.conclude(dispatcher.lastAt) : undefined;
-  const breaches = facts.evidence ? breachesIn(facts.evidence) : [];
+  const breaches = blindSpot.before(facts.evidence ? breachesIn(facts.evidence) : []);
   const checks = concluded
-    .map((check) => withBreaches(check, breaches))
+    .map((check) => withBreaches(blindSpot.limit(check), breaches))
     .map((check) => ({ ...check, findings: check.findings.map((finding) => diagnose(finding, facts)) }));
   const effectiveExpectation = expectation ?? begin?.expectation ?? NOTHING_VIOLATED;
   const judgement = judge(

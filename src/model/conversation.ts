@@ -1,5 +1,6 @@
 /** The lines that the tap writes into a history: what contenders say to their servers, and what that does to the lock's keys. */
-import type { Millis } from './time.ts';
+import type { Witness } from './service.ts';
+import type { Millis, Nanos } from './time.ts';
 
 /** The writer of these lines. */
 export const TAP = 'tap';
@@ -41,6 +42,8 @@ export interface RequestLine extends OnConnection {
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
   readonly setsExpiry?: true;
+  /** This many requests of its contender and shape came before it, and have no lines. None of them concerned the lock. */
+  readonly omitted?: number;
 }
 
 /** Written when the tap passes a reply on to the contender, and before it does. */
@@ -70,6 +73,8 @@ export interface ChangeLine {
   readonly type: 'change';
   /** Absent where the servers keep one store by consensus. */
   readonly node?: string;
+  /** The number of the database on Redis, unless it is 0. */
+  readonly db?: number;
   /** One of `begin.keys`, or the key of a self-driven program's hold. */
   readonly key: string;
   /** Where the key has parts: a field, a member, or a place in a queue. A change of the whole key has a line for each part. */
@@ -81,7 +86,7 @@ export interface ChangeLine {
   readonly request?: number;
   /** What a script did to the key, such as `DEL orders`. */
   readonly command?: string;
-  /** The value after the change, bounded. */
+  /** The value after the change, bounded. Absent unless the key is known to be a lock. */
   readonly value?: string;
   /** The time to live after the change. Absent if the entry does not expire, or the server does not tell. */
   readonly ttl?: Millis;
@@ -108,4 +113,38 @@ export interface TapFull {
   readonly type: 'tap-full';
 }
 
-export type ConversationLine = ConnectionLine | RequestLine | ReplyLine | ChangeLine | WatchLine | TapFull;
+/** The tap has met data that it cannot parse. It passes the rest of this connection on as bursts. */
+export interface UnreadableLine extends OnConnection {
+  readonly type: 'unreadable';
+}
+
+/** Since `from`, the tap has been too busy with requests that do not concern the lock to pass any on in time. Written once. */
+export interface TapOverloaded {
+  readonly type: 'tap-overloaded';
+  readonly from: Nanos;
+  /** How many such requests it passed on in a second. */
+  readonly rate: number;
+}
+
+/** From such a line on, requests are missing in the history, or their times mean nothing. */
+export type Blindness = TapFull | TapOverloaded | UnreadableLine;
+
+export const isBlindness = <Line extends { readonly type: string }>(line: Line): line is Line & Blindness =>
+  line.type === 'tap-full' || line.type === 'tap-overloaded' || line.type === 'unreadable';
+
+/** Whether it spoils the holds of a service. Even a log needs requests to date a release, but a long run may go on when the record is full. */
+export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
+  type === 'tap-full' ? witness === 'requests' : witness !== undefined;
+
+/** The most that the tap adds to one history. */
+export const MOST_TAP_MEGABYTES = 64;
+
+export const blindnessInWords = (line: Blindness): string => {
+  if (line.type === 'unreadable')
+    return `The test could not read what ${line.by} and ${line.node} sent each other, so later requests on that connection were not seen`;
+  return line.type === 'tap-full'
+    ? `The service sent more requests than a history records (${MOST_TAP_MEGABYTES} MB), so its later holds were not seen. Give it less work`
+    : `This machine passed on ${line.rate} requests a second for other keys than the lock's, and could not keep up. Turn the cache off, or give it less work`;
+};
+
+export type ConversationLine = ConnectionLine | RequestLine | ReplyLine | ChangeLine | WatchLine | Blindness;

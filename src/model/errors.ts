@@ -54,6 +54,11 @@ export class InfrastructureError extends RedlockChaosError {
 /** Something did not happen in time. The caller may handle this; otherwise exit 4. */
 export class TooLateError extends InfrastructureError {}
 
+/** The tap no longer records the requests that show a service's holds, so the run cannot prove anything. Exit 3. */
+export class BlindTapError extends RedlockChaosError {
+  readonly exitCode = EXIT.inconclusive;
+}
+
 /** As in a shell: 128 plus the signal's number. */
 const EXIT_OF_SIGNAL = { SIGHUP: EXIT.sighup, SIGINT: EXIT.sigint, SIGTERM: EXIT.sigterm } as const;
 

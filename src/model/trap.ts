@@ -32,7 +32,7 @@ export interface TrappedRequest {
   readonly errors: readonly ServerError[];
 }
 
-/** `READONLY` and `OOM` are only for requests whose shape was seen to write, and to create. `NOSCRIPT` is only for EVALSHA. */
+/** `READONLY` is only for requests whose shape was seen to write, and `OOM` if its first write needs memory. `NOSCRIPT` is only for EVALSHA. */
 export const SERVER_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
 export type ServerError = (typeof SERVER_ERRORS)[number];
 

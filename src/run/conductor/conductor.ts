@@ -3,8 +3,9 @@
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { hidesHolds, isBlindness } from '../../model/conversation.ts';
 import { isSelfDriven } from '../../model/custom-lock.ts';
-import { BypassError, InfrastructureError } from '../../model/errors.ts';
+import { BlindTapError, BypassError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { patternOf } from '../../model/job-lock.ts';
 import { plural } from '../../model/phrases.ts';
@@ -97,6 +98,20 @@ export class Conductor implements Disposable {
    * @throws InfrastructureError, InterruptedError: the history then has no `end` line, and can still be judged.
    */
   async run(runtime: Runtime): Promise<void> {
+    this.#history.watch.onEvent((event) => {
+      if (isBlindness(event) && hidesHolds(event, this.#history.begin.witness))
+        this.#failure.abort(new BlindTapError('the run was ended early, because the tap could not follow its requests'));
+    });
+    await this.#conduct(runtime).catch((error: unknown) => {
+      const { reason } = this.#failure.signal;
+      if (!(reason instanceof BlindTapError)) throw error;
+      // The history itself says why the run has ended.
+      this.#history.end(new Map(), 0);
+      throw reason;
+    });
+  }
+
+  async #conduct(runtime: Runtime): Promise<void> {
     const { plan, clock, signal, progress, seed } = this.#options;
     const { story } = plan;
     const { writer, watch, tally } = this.#history;
@@ -214,6 +229,8 @@ export class Conductor implements Disposable {
     const { plan, folder, deployment, environment, origin, signal } = this.#options;
     const { jobLock, service } = plan.lock.customLock?.traits ?? {};
     const pattern = jobLock ? patternOf(jobLock) : service?.locks?.pattern;
+    // The busiest key is known to be a lock before its first acquire.
+    const patterns = pattern === undefined ? [] : [pattern, ...(service?.busiestKey === undefined ? [] : [service.busiestKey])];
     return Testbed.open({
       ...processOptions,
       runtime,
@@ -221,7 +238,7 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: { exact: this.#keys, name: this.#lockName, patterns: pattern === undefined ? [] : [pattern] },
+        keys: { exact: this.#keys, name: this.#lockName, patterns, acquires: service?.locks?.acquires },
         onFailure: (error) => this.#failure.abort(error),
       },
       program: plan.lock.customLock && { ...plan.lock.customLock, environment },

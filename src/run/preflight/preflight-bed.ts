@@ -3,15 +3,16 @@
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Contract } from '../../model/contract.ts';
+import { blindnessInWords, isBlindness } from '../../model/conversation.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
-import { InfrastructureError, TooLateError } from '../../model/errors.ts';
+import { BlindTapError, InfrastructureError, type RedlockChaosError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { Workload } from '../../model/scenario.ts';
 import { LISTEN, serviceOutputOf } from '../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../model/time.ts';
-import type { LockServers, TopologyKind } from '../../model/topology.ts';
+import { can, type LockServers, type TopologyKind } from '../../model/topology.ts';
 import { CONFINED } from '../../servers/kinds/redis/confined.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
@@ -70,7 +71,7 @@ export class PreflightBed implements AsyncDisposable {
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
   #restartsPrograms = false;
-  #tapFailure: InfrastructureError | undefined;
+  #tapFailure: RedlockChaosError | undefined;
   /** The links to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
   /** All lines so far, including the tap's. It takes every key for a key of the lock. */
@@ -140,6 +141,11 @@ export class PreflightBed implements AsyncDisposable {
       outages: false,
       ...(independent !== undefined && { servers: { independent } }),
     };
+    // On Redis, only its requests show the lock of a service.
+    if (source.kind === 'program' && source.service && can(on, 'redis'))
+      this.#history.watch.onEvent((event) => {
+        if (isBlindness(event)) this.#tapFailure ??= new BlindTapError(blindnessInWords(event));
+      });
     this.#doing('servers starting');
     const testbed = await Testbed.open({
       runtime: this.#runtime,
@@ -147,7 +153,7 @@ export class PreflightBed implements AsyncDisposable {
       contenders: [FIRST_COPY],
       tap: {
         contenders: [FIRST_COPY, SECOND_COPY],
-        keys: { exact: [lockName], patterns: ['*'] },
+        keys: { exact: [lockName], patterns: ['*'], isPreflight: true },
         onFailure: (error) => {
           this.#tapFailure = error;
         },

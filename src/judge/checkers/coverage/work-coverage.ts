@@ -38,7 +38,6 @@ export class WorkCoverage implements Checker {
   readonly #lostLocks: LostJobLocks;
   readonly #serviceKeys: ServiceKeys | undefined;
   readonly #lateGrants: LateGrants | undefined;
-  #isTapFull = false;
   readonly #contractUse: ContractUse;
   #holds = 0;
   #contended = 0;
@@ -66,9 +65,6 @@ export class WorkCoverage implements Checker {
       if (rival) for (const fault of this.#faults) fault.askedDuring(rival);
     },
     change: (event) => this.#serviceKeys?.changed(event),
-    'tap-full': () => {
-      this.#isTapFull = true;
-    },
     fault: (event) => this.#fault(event),
     gate: ({ writer, state, at }) => {
       if (state === 'waiting') this.#unstarted.add(writer);
@@ -121,8 +117,6 @@ export class WorkCoverage implements Checker {
   }
 
   #missing(overlapped: boolean): string[] {
-    if (this.#isTapFull && this.#run.begin.witness === 'requests')
-      return ['The service sent more requests than a history records, so its later holds were not seen. Give it less work.'];
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
     const lateGrant = overlapped ? undefined : this.#lateGrants?.whyUntested;

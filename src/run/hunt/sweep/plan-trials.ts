@@ -82,12 +82,15 @@ const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'close-before', lasts: 12_000, phases: ['waiting', 'holding'] },
 ];
 
+/** Redis refuses a script only when it writes, and the script of a waiter finds the lock taken. */
+const reachesWrite = ({ shape, phase }: LearnedRequest): boolean => phase !== 'waiting' || !/^(?:script|function) /.test(shape);
+
 /** Redis gives each error only to some requests. The tap has the last word. */
 const CAN_FAIL: Readonly<Record<ServerError, (request: LearnedRequest) => boolean>> = {
   NOSCRIPT: ({ shape }) => shape.startsWith('script'),
-  READONLY: ({ effects }) => effects.size > 0,
-  OOM: ({ effects }) => effects.has('created'),
-  LOADING: ({ isHeartbeat }) => !isHeartbeat,
+  READONLY: (request) => request.effects.size > 0 && reachesWrite(request),
+  OOM: (request) => request.effects.has('created') && reachesWrite(request),
+  LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
 };
 
 const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, { topology, hasSiblings }: HuntGround): boolean => {

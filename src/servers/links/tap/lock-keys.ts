@@ -1,14 +1,27 @@
-/** Tells the lock's keys from all others. */
+/**
+ * Tells the lock's keys from all others. A pattern may match the user's data too, as `order:*` matches `order:7:customer`. So a matching key of a
+ * service is followed only once a request may have locked it, and its values are recorded only once an acquire has.
+ */
+import { RecentMap } from '../../../history/recent-map.ts';
 
 export interface LockKeySpec {
   readonly exact: readonly string[];
   /** `*` stands for any text: `order:*`, or `*` for every key. */
   readonly patterns?: readonly string[];
+  /** The shapes of the requests that were seen to acquire a key of the patterns. Default: those that have a condition, or may have one. */
+  readonly acquires?: readonly string[] | undefined;
+  /** The lock is not known yet. No value is recorded. */
+  readonly isPreflight?: boolean;
   /** The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is named after the lock too. */
   readonly name?: string;
 }
 
 const EVERY_KEY = '*';
+/** More than a history has room for. */
+const KEYS_REMEMBERED = 200_000;
+const CONDITIONAL = /\b(?:F?NX|IFEQ|IFNE)\b|SETNX|^(?:script|function) /;
+/** A lock that is set without a condition shows itself by its release. */
+const REMOVAL = /^(?:DEL|UNLINK|GETDEL)/;
 
 const matches = (parts: readonly string[], key: string): boolean => {
   const [first = '', last = ''] = [parts[0], parts.at(-1)];
@@ -24,34 +37,87 @@ const matches = (parts: readonly string[], key: string): boolean => {
 export class LockKeys {
   readonly exact: readonly string[];
   readonly patterns: readonly string[];
+  readonly isPreflight: boolean;
   /** The patterns other than `*`, split at their stars. */
   readonly #narrow: readonly (readonly string[])[];
   /** The texts by which a key or channel is named after the lock. */
   readonly #stems: readonly string[];
+  readonly #acquires: readonly string[] | undefined;
+  /** Of the keys that only a pattern matches: whether an acquire has had them. */
+  readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
+  readonly #listeners: ((key: string) => void)[] = [];
 
-  constructor({ exact, patterns = [], name }: LockKeySpec) {
+  constructor({ exact, patterns = [], acquires, isPreflight = false, name }: LockKeySpec) {
+    this.isPreflight = isPreflight;
+    this.#acquires = acquires;
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
     this.#stems = this.exact.map((key) => (name && key.includes(name) ? name : key));
     this.#narrow = patterns.filter((pattern) => pattern !== EVERY_KEY).map((pattern) => pattern.split('*'));
   }
 
+  /** Whether it may be a key of the lock. */
   has(key: string): boolean {
-    return this.patterns.includes(EVERY_KEY) || this.showsValueOf(key);
+    return this.patterns.includes(EVERY_KEY) || this.exact.includes(key) || this.#matchesNarrowly(key);
   }
 
-  /** Whether its values may be recorded. A key that only `*` matches may have the user's data. */
+  #matchesNarrowly(key: string): boolean {
+    return this.#narrow.some((parts) => matches(parts, key));
+  }
+
+  /** Whether its requests and changes are recorded. */
+  follows(key: string): boolean {
+    if (!this.isPreflight && !this.#acquires) return this.has(key);
+    return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
+  }
+
   showsValueOf(key: string): boolean {
-    return this.exact.includes(key) || this.#narrow.some((parts) => matches(parts, key));
+    return !this.isPreflight && (this.exact.includes(key) || this.#followed.get(key) === true);
   }
 
   /** Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*` does not count. */
   isNamedAfterLock(name: string): boolean {
-    return this.#stems.some((stem) => name.includes(stem)) || this.showsValueOf(name);
+    return (
+      this.#stems.some((stem) => name.includes(stem)) || this.showsValueOf(name) || (this.follows(name) && this.#matchesNarrowly(name))
+    );
   }
 
   /** Whether a request that names this key or channel has the topic `lock`. */
   concerns(name: string): boolean {
-    return this.has(name) || this.isNamedAfterLock(name);
+    return this.isPreflight || this.follows(name) || this.isNamedAfterLock(name);
+  }
+
+  /** Whether requests of this shape were seen to acquire. */
+  isAcquire(shape: string): boolean {
+    return this.#acquires?.includes(shape) ?? false;
+  }
+
+  /** Whether a request of this shape makes its keys followed. */
+  mayLock(shape: string): boolean {
+    return CONDITIONAL.test(shape) || this.isAcquire(shape) || (this.isPreflight && REMOVAL.test(shape));
+  }
+
+  /** A request names these keys. If it names several, only its effects show which of them it acquires. */
+  requested(shape: string, keys: readonly string[]): void {
+    const matching = this.mayLock(shape) ? keys.filter((key) => this.has(key)) : [];
+    for (const key of matching) this.#follow(key, false);
+    if (matching.length === 1 && this.isAcquire(shape)) this.#follow(matching[0] as string, true);
+  }
+
+  /** A request has created this key, which it may not have named. */
+  created(shape: string, key: string): void {
+    const isAcquire = this.#acquires ? this.isAcquire(shape) : CONDITIONAL.test(shape) && this.#matchesNarrowly(key);
+    if (this.mayLock(shape)) this.#follow(key, isAcquire);
+  }
+
+  #follow(key: string, isAcquired: boolean): void {
+    const isNew = !this.follows(key);
+    this.#followed.set(key, isAcquired || this.#followed.get(key) === true);
+    if (isNew) for (const listener of this.#listeners) listener(key);
+  }
+
+  /** `listener` is called when a key begins to be followed. */
+  onFollow(listener: (key: string) => void): void {
+    this.#listeners.push(listener);
   }
 }

@@ -6,7 +6,7 @@ import type { ServerError } from '../../../model/trap.ts';
 import type { LockKeys } from './lock-keys.ts';
 
 /** The tap bounds `text` and `shape`. */
-export type Request = Pick<RequestLine, 'id' | 'topic' | 'text' | 'shape' | 'listens' | 'setsExpiry'>;
+export type Request = Pick<RequestLine, 'id' | 'topic' | 'text' | 'shape' | 'listens' | 'setsExpiry' | 'omitted'>;
 
 /** `request` may be the id of any earlier request of the connection, so replies may come in any order. */
 export type Reply = Pick<ReplyLine, 'request' | 'text' | 'error' | 'injected'>;

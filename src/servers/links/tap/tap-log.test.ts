@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, type Millis, nanos, newOrigin } from '../../../model/time.ts';
 import { TapLog } from './tap-log.ts';
 
@@ -36,3 +36,30 @@ it('bounds texts', () => {
 it('writes its own stall before the line that it has delayed', () => {
   expect(linesOf([30, 200], 'OK')).toMatchObject([{ type: 'reply' }, { type: 'gap', from: nanos(30), to: nanos(200) }, { type: 'reply' }]);
 });
+
+it.each([
+  { tick: 1_000, omitted: 8_000, overloads: [{ from: 0, rate: 8_000 }] },
+  { tick: 100, omitted: 8_000, overloads: [] },
+  { tick: 1_000, omitted: 100, overloads: [] },
+])(
+  'knows whether it is overloaded if a tick takes $tick ms, and $omitted requests are left out in each',
+  ({ tick, omitted, overloads }) => {
+    vi.useFakeTimers();
+    const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+    onTestFinished(() => {
+      vi.useRealTimers();
+      rmSync(folder, { recursive: true });
+    });
+    const file = join(folder, 'history.jsonl');
+    let now = 0;
+    const log = new TapLog({ file, clock: { ...clockFrom(newOrigin()), now: () => now }, onWrite: () => {}, onFailure: () => {} });
+    while (now < nanos(12_000)) {
+      now += nanos(tick);
+      log.add({ type: 'request', by: 'c1', node: 'redis-1', connection: 1, id: 1, topic: 'other', text: 'GET', shape: 'GET', omitted });
+      vi.advanceTimersToNextTimer();
+    }
+    log.close();
+    const lines = readFileSync(file, 'utf8').split('\n');
+    expect(lines.filter((line) => line.includes('tap-overloaded')).map((line) => JSON.parse(line))).toMatchObject(overloads);
+  },
+);

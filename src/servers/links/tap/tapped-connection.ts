@@ -62,8 +62,9 @@ export class TappedConnection {
         const piece = { bytes, message };
         this.#lanes.client.add(piece);
         if (!message) return;
-        const { id, topic, text, shape, listens, setsExpiry } = message;
-        log.add({ type: 'request', ...name, id, topic, text, shape, ...(listens && { listens }), ...(setsExpiry && { setsExpiry }) });
+        const { id, topic, text, shape, listens, setsExpiry, omitted } = message;
+        const optional = { ...(listens && { listens }), ...(setsExpiry && { setsExpiry }), ...(omitted && { omitted }) };
+        log.add({ type: 'request', ...name, id, topic, text, shape, ...optional });
         traps.onRequest(this, piece, message);
       },
       toClient: (bytes, message) => {
@@ -95,6 +96,7 @@ export class TappedConnection {
       if (side === 'client') reader.fromClient(chunk);
       else reader.fromServer(chunk);
     } catch {
+      if (this.#reads.client) this.#log.add({ type: 'unreadable', ...this.name });
       this.#stopReading(side);
       this.#stopReading('client');
     }

@@ -2,6 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import type { Address } from '../../../../model/topology.ts';
 import { WATCH_CLIENT } from '../watch-client.ts';
+import { MonitorReader } from './monitor-line.ts';
 import { encodeCommand, RespReader, type RespValue } from './resp-reader.ts';
 
 export interface AdminConnectionOptions {
@@ -17,10 +18,10 @@ export class AdminConnection {
   #isClosed = false;
 
   constructor({ host, port }: Address, { takes, onEnd }: AdminConnectionOptions) {
-    const reader = new RespReader('server');
+    const reader = new RespReader('server', { status: new MonitorReader() });
     const read = (chunk: Buffer): RespValue[] => {
       try {
-        return reader.push(chunk).map(({ value }) => value);
+        return reader.push(chunk).flatMap(({ value }) => value ?? []);
       } catch {
         this.#socket.destroy();
         return [];

@@ -12,7 +12,7 @@ export interface PlacedCommand extends Command {
   readonly getsReply: boolean;
   readonly isInTransaction: boolean;
   /** Only for EXEC: the disclosures of its commands. */
-  readonly results?: readonly Disclosure[];
+  readonly results: readonly Disclosure[] | undefined;
 }
 
 export class ConnectionState {
@@ -37,24 +37,32 @@ export class ConnectionState {
     if (TRANSACTION_ENDS.includes(name)) this.#transaction = undefined;
     else if (name === 'MULTI') this.#transaction ??= [];
     else queued?.push(command);
+    const joinsLock = isAboutLock && command.topic !== 'lock';
+    // Every request comes here, and spreading `command` is slow.
     return {
-      ...command,
-      ...(isAboutLock && command.topic !== 'lock' && { topic: 'lock', disclosure: 'numbers' }),
-      ...(isAboutLock && name.startsWith('WAIT') && { text: [name, ...words.slice(1).map(Number)].join(' ') }),
-      ...(name === 'EXEC' && queued && { results: queued.map(({ disclosure }) => disclosure) }),
+      name,
+      shape: command.shape,
+      hasKeys: command.hasKeys,
+      listens: command.listens,
+      topic: joinsLock ? 'lock' : command.topic,
+      disclosure: joinsLock ? 'numbers' : command.disclosure,
+      text: isAboutLock && name.startsWith('WAIT') ? [name, ...words.slice(1).map(Number)].join(' ') : command.text,
+      results: name === 'EXEC' ? queued?.map(({ disclosure }) => disclosure) : undefined,
       getsReply: this.#getsReply(name, words),
       isInTransaction: queued !== undefined || name === 'MULTI',
     };
   }
 
   #concernsLock({ name, topic }: Command, following: () => readonly Command[]): boolean {
-    const anyLock = (commands: readonly Command[]): boolean =>
-      commands.length === 0 ? this.#isAboutLock : commands.some((command) => command.topic === 'lock');
-    if (name === 'EXEC' || name === 'DISCARD') return anyLock(this.#transaction ?? []);
+    if (name === 'EXEC' || name === 'DISCARD') return this.#anyLock(this.#transaction ?? []);
     if (name !== 'MULTI') return topic === 'lock' || (FOLLOWERS.includes(name) && this.#isAboutLock);
     const next = following();
     const end = next.findIndex((command) => TRANSACTION_ENDS.includes(command.name));
-    return anyLock(end < 0 ? next : next.slice(0, end));
+    return this.#anyLock(end < 0 ? next : next.slice(0, end));
+  }
+
+  #anyLock(commands: readonly Command[]): boolean {
+    return commands.length === 0 ? this.#isAboutLock : commands.some((command) => command.topic === 'lock');
   }
 
   #getsReply(name: string, words: readonly string[]): boolean {

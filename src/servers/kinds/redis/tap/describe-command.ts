@@ -11,10 +11,11 @@ import type { Request } from '../../../links/tap/protocol.ts';
  */
 export type Disclosure = 'values' | 'numbers' | 'nothing';
 
-export interface Command extends Omit<Request, 'id'> {
+export interface Command extends Pick<Request, 'topic' | 'text' | 'shape'> {
   /** In upper case, with its subcommand: `SET`, `CLIENT REPLY`. */
   readonly name: string;
   readonly hasKeys: boolean;
+  readonly listens: boolean;
   readonly disclosure: Disclosure;
 }
 
@@ -22,6 +23,9 @@ const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split
 
 export const SUBSCRIPTIONS = setOf('SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE');
 export const SCRIPTS = setOf('EVAL EVAL_RO EVALSHA EVALSHA_RO FCALL FCALL_RO');
+export const READS = setOf(`
+  GET MGET EXISTS TYPE STRLEN TTL PTTL HGET HMGET HGETALL HEXISTS HKEYS HVALS HLEN SCARD SISMEMBER SMEMBERS LLEN LINDEX LRANGE
+  ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE`);
 const WITH_SUBCOMMAND = setOf('ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT SENTINEL');
 const WITHOUT_KEYS = setOf('AUTH HELLO PING ECHO INFO SELECT MIGRATE');
 const ONLY_KEYS = setOf('DEL UNLINK EXISTS TOUCH MGET WATCH SINTER SUNION SDIFF SINTERSTORE SUNIONSTORE SDIFFSTORE');
@@ -31,13 +35,14 @@ const BLOCKING = setOf('SUBSCRIBE PSUBSCRIBE SSUBSCRIBE BLPOP BRPOP BZPOPMIN BZP
 const ONE_KEY = setOf(`
   GET SET SETNX SETEX PSETEX GETSET GETDEL GETEX DELEX DELIFEQ APPEND STRLEN INCR INCRBY INCRBYFLOAT DECR DECRBY TYPE PUBLISH SPUBLISH
   EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TTL PTTL EXPIRETIME PEXPIRETIME
-  HSET HSETNX HMSET HGET HMGET HGETALL HDEL HEXISTS HINCRBY HINCRBYFLOAT HKEYS HVALS HLEN HEXPIRE HPEXPIRE
+  HSET HSETNX HMSET HGET HMGET HGETALL HDEL HEXISTS HINCRBY HINCRBYFLOAT HKEYS HVALS HLEN
+  HSETEX HGETEX HGETDEL HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST HTTL HPTTL
   SADD SREM SPOP SCARD SISMEMBER SMEMBERS LPUSH RPUSH LPOP RPOP LREM LLEN LINDEX LRANGE LTRIM LPOS XADD XDEL XACK XLEN XTRIM
   ZADD ZREM ZINCRBY ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE ZREMRANGEBYSCORE ZREMRANGEBYRANK ZPOPMIN ZPOPMAX`);
 /** Options that change what a command does, and so belong to its shape. */
-const CONDITIONS = setOf('NX XX GT LT GET IFEQ IFNE');
+const CONDITIONS = setOf('NX XX GT LT GET IFEQ IFNE FNX FXX');
 /** The options of these commands begin at this word. */
-const OPTIONS_FROM: Readonly<Record<string, number>> = { SET: 3, EXPIRE: 3, PEXPIRE: 3, EXPIREAT: 3, PEXPIREAT: 3, DELEX: 2 };
+const OPTIONS_FROM: Readonly<Record<string, number>> = { SET: 3, EXPIRE: 3, PEXPIRE: 3, EXPIREAT: 3, PEXPIREAT: 3, DELEX: 2, GETEX: 2 };
 const NAME = /^[A-Z][\w.-]{0,31}$/;
 const LONGEST_WORD = 64;
 const MOST_WORDS = 12;
@@ -56,16 +61,28 @@ const keysOf = (name: string, words: readonly string[]): readonly string[] | und
   if (TWO_KEYS.has(name)) return words.slice(1, 3);
   if (KEYS_AND_TIMEOUT.has(name)) return words.slice(1, -1);
   if (name === 'MSET' || name === 'MSETNX') return words.filter((_, index) => index % 2 === 1);
+  if (name === 'MSETEX') return words.slice(2, 2 + 2 * Number(words[1])).filter((_, index) => index % 2 === 0);
   return WITHOUT_KEYS.has(name) || name.includes(' ') ? [] : undefined;
 };
 
+/** In upper case. The options of a command for the fields of a hash end where its fields begin. */
+export const optionsOf = (name: string, words: readonly string[]): string[] => {
+  const isForFields = name === 'HSETEX' || name === 'HGETEX';
+  const from = name === 'MSETEX' ? 2 + 2 * Number(words[1]) : isForFields ? 2 : (OPTIONS_FROM[name] ?? words.length);
+  if (from >= words.length) return [];
+  const options = words.slice(from).map((word) => word.toUpperCase());
+  return isForFields ? options.slice(0, options.indexOf('FIELDS')) : options;
+};
+
+export const scriptHashOf = (name: string, [, script = '']: readonly string[]): string | undefined => {
+  if (name.startsWith('EVALSHA')) return script.toLowerCase();
+  return name.startsWith('EVAL') ? createHash('sha1').update(script).digest('hex') : undefined;
+};
+
 const shapeOf = (name: string, words: readonly string[]): string => {
-  const [, script = ''] = words;
-  if (name.startsWith('FCALL')) return `function ${script.slice(0, LONGEST_WORD)}`;
-  if (name.startsWith('EVALSHA')) return `script ${script.slice(0, 6).toLowerCase()}`;
-  if (SCRIPTS.has(name)) return `script ${createHash('sha1').update(script).digest('hex').slice(0, 6)}`;
-  const options = words.slice(OPTIONS_FROM[name] ?? words.length).map((word) => word.toUpperCase());
-  return [name, ...options.filter((option) => CONDITIONS.has(option))].join(' ');
+  if (name.startsWith('FCALL')) return `function ${(words[1] ?? '').slice(0, LONGEST_WORD)}`;
+  if (SCRIPTS.has(name)) return `script ${scriptHashOf(name, words)?.slice(0, 6)}`;
+  return [name, ...optionsOf(name, words).filter((option) => CONDITIONS.has(option))].join(' ');
 };
 
 const isListening = (name: string, words: readonly string[]): boolean =>
@@ -75,9 +92,9 @@ const isListening = (name: string, words: readonly string[]): boolean =>
 
 /** The shape of a request that sets an expiry, or of the script that it loads, if that script's source does. */
 export const expiringShapeIn = ({ name, shape }: Command, words: readonly string[]): string | undefined => {
-  if (/^P?EXPIRE(AT)?$/.test(name)) return shape;
+  if (/^H?P?EXPIRE(AT)?$/.test(name)) return shape;
   const source = name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined;
-  if (source === undefined || !/["']p?expire(at)?["']/i.test(source)) return undefined;
+  if (source === undefined || !/["']h?p?expire(at)?["']/i.test(source)) return undefined;
   return name === 'EVAL' ? shape : shapeOf('EVAL', ['EVAL', source]);
 };
 
@@ -88,24 +105,31 @@ const sentence = (head: string, words: readonly string[]): string =>
     ' ',
   );
 
-export const describeCommand = (words: readonly string[], lockKeys: LockKeys): Command => {
+export interface ParsedCommand extends Pick<Command, 'name' | 'shape'> {
+  readonly keys: readonly string[] | undefined;
+}
+
+export const parseCommand = (words: readonly string[]): ParsedCommand => {
   const name = nameOf(words);
-  const keys = keysOf(name, words);
-  const shape = shapeOf(name, words);
+  return { name, keys: keysOf(name, words), shape: shapeOf(name, words) };
+};
+
+/** Without `lockKeys`, it is described as a command that does not concern the lock. */
+export const describeCommand = (
+  words: readonly string[],
+  lockKeys: LockKeys | undefined,
+  { name, keys, shape } = parseCommand(words),
+): Command => {
   const isScript = SCRIPTS.has(name);
+  const named = keys?.filter((key) => lockKeys?.concerns(key)) ?? [];
   // A script may get its key as an argument, and so may a command that is not listed here.
-  const named = keys?.filter((key) => lockKeys.concerns(key)) ?? [];
-  if (named.length === 0 && (isScript || !keys)) named.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
-  const common = {
-    name,
-    shape,
-    hasKeys: isScript || (keys ?? named).length > 0,
-    ...(isListening(name, words) && { listens: true as const }),
-  };
-  if (named.length === 0)
-    return { ...common, topic: name === 'PING' ? 'heartbeat' : 'other', text: isScript ? shape : name, disclosure: 'nothing' };
-  if (keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key)))
-    return { ...common, topic: 'lock', text: sentence(name, words.slice(1)), disclosure: 'values' };
-  const disclosure = named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
-  return { ...common, topic: 'lock', text: sentence(isScript ? shape : name, named), disclosure };
+  if (lockKeys && named.length === 0 && (isScript || !keys)) named.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
+  const hasKeys = isScript || (keys ?? named).length > 0;
+  const listens = isListening(name, words);
+  const head = isScript ? shape : name;
+  if (!lockKeys || named.length === 0)
+    return { name, shape, hasKeys, listens, topic: name === 'PING' ? 'heartbeat' : 'other', text: head, disclosure: 'nothing' };
+  const showsValues = keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key));
+  const disclosure = showsValues ? 'values' : named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
+  return { name, shape, hasKeys, listens, topic: 'lock', text: sentence(head, showsValues ? words.slice(1) : named), disclosure };
 };

@@ -30,7 +30,12 @@ export interface KeyChangesOptions {
   readonly onLost: () => void;
 }
 
-const BY_SERVER = ['expired', 'evicted'];
+const BY_SERVER = ['expired', 'hexpired', 'evicted'];
+const WRITE_WITHOUT_MEMORY = /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
+const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
+
+const writeOf = (name = ''): SentRequest['firstWrite'] =>
+  WRITE_WITHOUT_MEMORY.test(name) ? 'needs none' : WRITE_WITH_MEMORY.test(name) ? 'needs memory' : undefined;
 
 /** A push may wake a blocked client, whose pop has events and no line. */
 const explains = ({ words }: MonitorLine, { key, event }: KeyEvent): boolean =>
@@ -40,6 +45,8 @@ export class KeyChanges {
   readonly #options: KeyChangesOptions;
   /** By database and key. */
   readonly #stored = new Map<string, Map<string, StoredKey>>();
+  /** The keys that the history has, and whether it has their values. An entry keeps its name there until its key is gone. */
+  readonly #reported = new WeakMap<StoredKey, boolean>();
   #waiting: KeyEvent[] = [];
   #latest: Cause | undefined;
   #now: Millis;
@@ -50,10 +57,19 @@ export class KeyChanges {
     for (const { db, key, type, ttl, entries } of keys) {
       const stored = this.#storedKey(db, key);
       stored.deadline = ttl === undefined ? undefined : at + ttl;
-      for (const [entry, content] of entries)
-        stored.entries.set(entry, type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content });
-      const created = [...stored.entries].map(([entry, { value }]) => ({ entry, what: 'created' as const, value }));
-      this.#report(db, key, created, undefined);
+      for (const [entry, content, left] of entries) {
+        const deadline = left === undefined ? undefined : at + left;
+        stored.entries.set(entry, type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content, deadline });
+      }
+      this.#report(db, key, stored.asCreated(), undefined);
+    }
+  }
+
+  /** The key is followed from now on. What it has already is reported as a snapshot would. */
+  reveal(key: string): void {
+    for (const [db, keys] of this.#stored) {
+      const stored = keys.get(key);
+      if (stored && !this.#reported.has(stored)) this.#report(db, key, stored.asCreated(), undefined);
     }
   }
 
@@ -67,6 +83,7 @@ export class KeyChanges {
   onCommand(line: MonitorLine): void {
     const cause = { line, sent: line.client === 'lua' ? this.#latest?.sent : this.#options.identify(line) };
     [this.#latest, this.#now] = [cause, line.at];
+    if (cause.sent && line.client === 'lua') cause.sent.firstWrite ??= writeOf(line.words[0]);
     for (const event of this.#waiting.splice(0)) this.#apply(event, cause);
     const name = line.words[0]?.toUpperCase();
     if (name === 'SWAPDB') this.#options.onLost();
@@ -85,27 +102,36 @@ export class KeyChanges {
   #apply(event: KeyEvent, candidate: Cause | undefined): void {
     const { db, key } = event;
     const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
+    const { keys, onLost } = this.#options;
+    if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.request.shape, key);
     const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
     if (changes) this.#report(db, key, changes, cause);
-    else this.#options.onLost();
+    else if (keys.follows(key)) onLost();
+    else this.#stored.get(db)?.delete(key);
   }
 
   #report(db: string, key: string, changes: readonly EntryChange[], cause: Cause | undefined): void {
     const { keys, onChange } = this.#options;
-    const { entries, deadline } = this.#storedKey(db, key);
+    const stored = this.#storedKey(db, key);
+    const { entries } = stored;
     if (entries.size === 0) this.#stored.get(db)?.delete(key);
-    const isShown = keys.showsValueOf(key);
+    const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
+    if (!keys.follows(key) && !isSampled && !(entries.size === 0 && this.#reported.has(stored))) return;
+    const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
+    this.#reported.set(stored, isShown);
     const origin = {
-      ...(cause?.sent && { by: cause.sent.by, request: cause.sent.request.id }),
+      ...(cause?.sent && { by: cause.sent.by }),
+      ...(cause?.sent?.isRecorded && { request: cause.sent.request.id }),
       ...(cause?.line.client === 'lua' && { command: describeCommand(cause.line.words, keys).text }),
     };
     for (const { entry, what, value } of changes) {
+      const deadline = stored.deadlineOf(entry);
       const content = {
         ...(entry !== undefined && { entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8) }),
         ...(value !== undefined && isShown && { value }),
-        ...(deadline !== undefined && entries.has(entry) && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
+        ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
       };
-      onChange({ type: 'change', key, what, ...origin, ...content }, cause?.sent);
+      onChange({ type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content }, cause?.sent);
     }
   }
 }

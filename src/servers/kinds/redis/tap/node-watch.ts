@@ -1,6 +1,6 @@
 /**
  * Watches the lock's keys on one Redis of our own. One connection gets both MONITOR and the keyspace events, so each command arrives next to its
- * real effects. Redis closes that connection if its output exceeds the limit for subscribers; the watch then attaches again.
+ * real effects. The watch attaches again whenever it loses that connection.
  */
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
@@ -8,7 +8,7 @@ import type { Address } from '../../../../model/topology.ts';
 import type { KeyWatch, KindContext } from '../../../links/tap/protocol.ts';
 import { AdminConnection } from './admin-connection.ts';
 import { KeyChanges } from './key-changes.ts';
-import { type MonitorLine, parseMonitorLine } from './monitor-line.ts';
+import { type MonitorLine, monitorLineOf } from './monitor-line.ts';
 import { encodeCommand, isError, type RespValue, textsOf } from './resp-reader.ts';
 import { Senders, type SentRequest } from './senders.ts';
 import { parseSnapshot, snapshotCommand } from './snapshot.ts';
@@ -16,6 +16,8 @@ import { parseSnapshot, snapshotCommand } from './snapshot.ts';
 const RETRY: Millis = 25;
 const ROLE_INTERVAL: Millis = 200;
 const NOTIFICATIONS = 'notify-keyspace-events';
+/** Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR repeats a binary value of 512 MB in up to 2 GB. */
+const OUTPUT_LIMIT = `pubsub ${2 ** 31 + 2 ** 28} 0 0`;
 const EVENT_CHANNEL = /^__keyevent@(\d+)__:(.+)$/;
 
 export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
@@ -50,6 +52,7 @@ export class NodeWatch implements KeyWatch {
     this.attached = new Promise((resolve) => {
       this.#onAttempt = resolve;
     });
+    options.keys.onFollow((key) => this.#changes?.reveal(key));
     this.#attach();
   }
 
@@ -64,6 +67,7 @@ export class NodeWatch implements KeyWatch {
         encodeCommand('READONLY'),
         snapshotCommand(keys),
         encodeCommand('CONFIG', 'SET', NOTIFICATIONS, `${textsOf(setting)[1] ?? ''}EA`),
+        encodeCommand('CONFIG', 'SET', 'client-output-buffer-limit', OUTPUT_LIMIT),
         encodeCommand('MONITOR'),
         encodeCommand('PSUBSCRIBE', '__keyevent@*__:*'),
       ];
@@ -101,7 +105,7 @@ export class NodeWatch implements KeyWatch {
 
   #take(value: RespValue): boolean {
     if (value.kind === '+') {
-      const line = parseMonitorLine(value.text ?? '');
+      const line = monitorLineOf(value);
       if (line && this.#changes) this.#changes.onCommand(line);
       else if (line) this.#earlyLines.push(line);
       return line !== undefined;

@@ -1,22 +1,25 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { nanos } from '../../../../model/time.ts';
 import { type LockKeySpec, LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { Reply, Request } from '../../../links/tap/protocol.ts';
 import { RedisProtocol, type RedisProtocolOptions } from './redis-protocol.ts';
 import { encodeCommand } from './resp-reader.ts';
+import { Sampler } from './sampler.ts';
 import { Senders } from './senders.ts';
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 const list = (kind: string, ...words: string[]): string => `${kind}${words.length}\r\n${words.map(bulk).join('')}`;
 
 const open = (options: Partial<RedisProtocolOptions> = {}, keys: LockKeySpec = { exact: ['orders'] }) => {
-  const seen = { requests: [] as Request[], replies: [] as Reply[], toServer: '', toClient: '' };
+  const seen = { requests: [] as Request[], replies: [] as Reply[], toServer: '', toClient: '', now: 0 };
+  let lastId = 0;
   const protocol = new RedisProtocol(
     {
       by: 'c1',
       node: 'redis-1',
       connection: 7,
-      newId: () => seen.requests.length + 1,
+      newId: () => ++lastId,
       toServer(bytes, request) {
         seen.toServer += bytes;
         if (request) seen.requests.push(request);
@@ -26,7 +29,14 @@ const open = (options: Partial<RedisProtocolOptions> = {}, keys: LockKeySpec = {
         if (reply) seen.replies.push(reply);
       },
     },
-    { keys: new LockKeys(keys), effects: new Map(), expiringShapes: new Set(), isInCluster: false, ...options },
+    {
+      keys: new LockKeys(keys),
+      sampler: new Sampler({ now: () => seen.now }),
+      effects: new Map(),
+      expiringShapes: new Set(),
+      isInCluster: false,
+      ...options,
+    },
   );
   const send = (...commands: string[]): void => protocol.fromClient(Buffer.concat(commands.map((one) => encodeCommand(...one.split(' ')))));
   const answer = (...replies: string[]): void => protocol.fromServer(Buffer.from(replies.join('')));
@@ -53,7 +63,11 @@ it.each([
   expect([request?.topic, request?.text, request?.shape, seen.replies[0]?.text].join(' | ')).toBe(expected);
 });
 
-describe.each([{ exact: ['orders'] }, { exact: ['orders'], patterns: ['*'] }])('with the keys %j', (keys) => {
+describe.each([
+  { exact: ['orders'] },
+  { exact: ['orders'], patterns: ['*'], isPreflight: true },
+  { exact: [], patterns: ['orders*'], acquires: ['SET NX'] },
+])('with the keys %j', (keys) => {
   it.each([
     'AUTH orders SECRET',
     'HELLO 3 AUTH orders SECRET',
@@ -74,6 +88,33 @@ describe.each([{ exact: ['orders'] }, { exact: ['orders'], patterns: ['*'] }])('
     expect(seen.replies).toHaveLength(9);
     expect(JSON.stringify([seen.requests, seen.replies])).not.toContain('SECRET');
   });
+});
+
+it("records neither keys nor values of a cache that shares the prefix of a service's lock", () => {
+  const { seen, send, answer, pairs } = open({}, { exact: [], patterns: ['order:*'], acquires: ['SET NX'] });
+  send('SET order:7:customer Smith', 'SET order:7 a NX', 'GET order:7:customer', 'GET order:7', 'DEL order:7:customer');
+  answer('+OK\r\n+OK\r\n', bulk('Smith'), bulk('a'), ':1\r\n');
+  expect(seen.requests.map(({ text }) => text)).toEqual(['SET', 'SET order:7 a NX', 'GET', 'GET order:7', 'DEL']);
+  expect(pairs().slice(2)).toEqual(['3 a string', '4 "a"', '5 a number']);
+});
+
+it('records a sample of the requests for other keys, and counts the rest', () => {
+  const { seen, send, answer, pairs } = open();
+  send(...Array.from({ length: 1_000 }, () => 'GET page'), 'GET orders', 'INCR visits');
+  seen.now = nanos(1_000);
+  send('GET page');
+  answer('$-1\r\n'.repeat(1_000), bulk('a'), ':1\r\n$-1\r\n');
+  expect(seen.requests.slice(50)).toMatchObject([{ text: 'GET orders' }, { text: 'INCR' }, { text: 'GET', omitted: 950 }]);
+  expect(pairs().slice(50)).toEqual(['1001 "a"', '1002 a number', '1003 nil']);
+  expect([seen.toServer.split('page').length - 1, seen.toClient.split('$-1').length - 1]).toEqual([1_001, 1_001]);
+});
+
+it('records every request of a preflight that may belong to a lock, beside a busy cache', () => {
+  const { seen, send } = open({}, { exact: [], patterns: ['*'], isPreflight: true });
+  send(...Array.from({ length: 1_000 }, (_, page) => [`SET page:${page} x`, `GET page:${page}`]).flat());
+  expect(seen.requests.splice(0).length).toBeLessThanOrEqual(200);
+  send('SET job a NX', 'GET job', 'SET job a', 'GET page:1', 'SET plain a', 'DEL plain', 'SET plain b');
+  expect(seen.requests.map(({ text }) => text)).toEqual(['SET job', 'GET job', 'SET job', 'DEL plain', 'SET plain']);
 });
 
 it('gives a transaction the topic of its commands, and describes each result', () => {
@@ -110,6 +151,29 @@ it.each(['*', '>'])('tells messages from replies where they begin with %s', (kin
   expect(seen.requests.map(({ listens }) => listens)).toEqual([undefined, true, undefined, undefined]);
 });
 
+it('takes no list for a message on RESP3', () => {
+  const { send, answer, pairs } = open();
+  send('SUBSCRIBE news', 'HKEYS mail', 'GET orders', 'GET customer');
+  answer(list('>', 'subscribe', 'news', '1'), list('*', 'message'), '_\r\n', bulk('Smith'));
+  expect(pairs()).toEqual(['1 subscribe', '2 a list', '3 nil', '4 a string']);
+});
+
+it('inserts nothing into a long message', () => {
+  const senders = new Senders();
+  const { protocol, seen, send, answer } = open({ watched: { senders, onNotificationsSet: () => {} } });
+  const [request, push] = [encodeCommand('SET', 'orders', 'x'.repeat(500_000)), list('>', 'message', 'news', 'x'.repeat(500_000))];
+  protocol.fromClient(request.subarray(0, 400_000));
+  senders.attachments += 1;
+  protocol.fromClient(request.subarray(400_000));
+  expect(seen.toServer === `${encodeCommand('ECHO', 'redlock-chaos:connection:7')}${request}`).toBe(true);
+  expect(protocol.errorsFor(seen.requests[0] as Request)).toEqual([]);
+  send('GET orders');
+  answer(bulk('marker'), '+OK\r\n', bulk('marker'), push.slice(0, 400_000));
+  protocol.fail(seen.requests[1] as Request, Buffer.alloc(0), 'LOADING');
+  answer(push.slice(400_000));
+  expect(seen.toClient.replace(push, '')).toMatch(/^\+OK\r\n-LOADING .*\r\n$/);
+});
+
 it('awaits no reply that CLIENT REPLY has turned off', () => {
   const { send, answer, pairs } = open();
   send('CLIENT REPLY SKIP', 'DEL orders', 'DEL orders', 'CLIENT REPLY OFF', 'DEL orders', 'CLIENT REPLY ON');
@@ -136,6 +200,13 @@ it('gives an injected error in its turn', () => {
   expect(pairs()).toEqual(['1 "a"', '2 LOADING', '3 "b"']);
 });
 
+it('names the script in an error that Redis gives at a write', () => {
+  const { protocol, seen, send } = open();
+  send('EVALSHA abc 1 orders');
+  protocol.fail(seen.requests[0] as Request, Buffer.alloc(0), 'READONLY');
+  expect(seen.toClient).toBe("-READONLY You can't write against a read only replica. script: abc, on @user_script:1.\r\n");
+});
+
 it('offers only errors that the request could get', () => {
   const effects = new Map([
     ['SET NX', 'creates'],
@@ -143,11 +214,12 @@ it('offers only errors that the request could get', () => {
   ] as const);
   const { protocol, seen, send } = open({ effects });
   // The tap may not flush the scripts of a user's server.
-  send('SET orders c1 NX', 'DEL orders', 'EVALSHA abc 1 orders', 'SUBSCRIBE orders', 'MULTI', 'DEL orders');
+  send('SET orders c1 NX', 'DEL orders', 'EVALSHA abc 1 orders', 'WATCH orders', 'SUBSCRIBE orders', 'MULTI', 'DEL orders');
   expect(seen.requests.map((request) => protocol.errorsFor(request).join())).toEqual([
     'READONLY,LOADING,OOM',
     'READONLY,LOADING',
     'LOADING',
+    '',
     '',
     '',
     '',

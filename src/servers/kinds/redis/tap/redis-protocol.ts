@@ -3,9 +3,20 @@ import type { ServerError } from '../../../../model/trap.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
-import { type Command, describeCommand, expiringShapeIn, SCRIPTS, SUBSCRIPTIONS } from './describe-command.ts';
+import {
+  type Command,
+  describeCommand,
+  expiringShapeIn,
+  type ParsedCommand,
+  parseCommand,
+  READS,
+  SCRIPTS,
+  SUBSCRIPTIONS,
+  scriptHashOf,
+} from './describe-command.ts';
 import { describePush, describeReply, describeResults, errorCodeOf } from './describe-reply.ts';
-import { encodeCommand, isError, type RespMessage, RespReader, type RespValue, textsOf } from './resp-reader.ts';
+import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
+import type { Sampler } from './sampler.ts';
 import type { Sender, Senders, SentRequest } from './senders.ts';
 import { Subscriptions } from './subscriptions.ts';
 
@@ -18,12 +29,15 @@ const ERROR_TEXTS: Readonly<Record<Exclude<ServerError, 'NOSCRIPT'>, string>> = 
 const REJECTIONS = /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
 /** After these, the server sends a stream that answers no request. */
 const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
+/** Of a reply. The history shows only the first, and those keys of an invalidation that concern the lock. */
+const MOST_ITEMS = 1_000;
 
-/** What was seen of all requests of one shape. */
+/** What was seen of all requests of one shape. `creates`: it has created an entry, and its first write needs memory. */
 export type ShapeEffect = 'writes' | 'creates';
 
 export interface RedisProtocolOptions {
   readonly keys: LockKeys;
+  readonly sampler: Sampler;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
   /** The shapes that set an expiry. The source of a script passes only once, on any connection. */
@@ -43,16 +57,23 @@ interface AwaitedReply {
   readonly sent: SentRequest;
   /** A subscription gets one reply for each channel. */
   confirmations: number;
+  /** The server has its beginning already, so no error can take its place. */
+  readonly isUnderWay: boolean;
   injected?: keyof typeof ERROR_TEXTS;
 }
 
 /** The reply to a command of the tap, which the contender never sees. */
 type OwnReply = 'marker' | 'script flush';
 
+const textOfReply = (value: RespValue, { results, disclosure }: PlacedCommand): string =>
+  results ? describeResults(value, results) : describeReply(value, disclosure);
+
 export class RedisProtocol implements Protocol {
   readonly #connection: ConnectionContext;
   readonly #options: RedisProtocolOptions;
-  readonly #readers = { client: new RespReader('client'), server: new RespReader('server') };
+  readonly #readers = { client: new RespReader('client'), server: new RespReader('server', { mostItems: MOST_ITEMS }) };
+  /** The beginning of a long message has been passed on, so the tap can insert nothing. */
+  readonly #isMidway = { client: false, server: false };
   readonly #state = new ConnectionState();
   readonly #subscriptions = new Subscriptions();
   readonly #awaited: (AwaitedReply | OwnReply)[] = [];
@@ -68,29 +89,41 @@ export class RedisProtocol implements Protocol {
   }
 
   fromClient(chunk: Buffer): void {
-    const messages = this.#readers.client.push(chunk).map(({ value, bytes }) => ({ words: textsOf(value), bytes }));
-    const commands = messages.map(({ words }) => this.#describe(words));
-    for (const [index, { words, bytes }] of messages.entries()) {
+    const pieces = this.#readers.client.push(chunk).map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
+    const commands = pieces.flatMap(({ words }) => (words ? [this.#describe(words)] : []));
+    for (const [index, { words, bytes }] of pieces.entries()) {
+      if (words?.length !== 0 && !this.#isMidway.client) this.#mark();
       // Redis ignores an empty command.
-      if (words.length === 0) this.#connection.toServer(bytes);
-      else {
-        this.#mark();
+      if (!words?.length) this.#connection.toServer(bytes);
+      else
         this.#request(
           this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
           words,
           bytes,
         );
-      }
+      this.#isMidway.client = !words;
     }
     if (this.#isStream) throw new Error('the connection has become a stream');
   }
 
-  /** A job queue's script may make up the keys of its locks itself. Then only its effects show that it concerns them. */
   #describe(words: readonly string[]): Command {
     const { keys, effects } = this.#options;
-    const command = describeCommand(words, keys);
-    const makesUpKeys = keys.patterns.length > 0 && command.topic === 'other' && SCRIPTS.has(command.name) && effects.has(command.shape);
+    const parsed = parseCommand(words);
+    const { name, shape, keys: named = [] } = parsed;
+    keys.requested(shape, named);
+    const command = describeCommand(words, keys.isPreflight && this.#isSurplus(parsed) ? undefined : keys, parsed);
+    // A job queue's script may make up the keys of its locks itself. Then only its effects show that it concerns them.
+    const makesUpKeys =
+      command.topic === 'other' && keys.patterns.length > 0 && SCRIPTS.has(name) && (effects.has(shape) || keys.isAcquire(shape));
     return makesUpKeys ? { ...command, topic: 'lock' } : command;
+  }
+
+  /** In a preflight any key may be the lock. A sample is enough of reads, and of writes to keys that no request may have locked. */
+  #isSurplus({ name, shape, keys: named = [] }: ParsedCommand): boolean {
+    const { keys, sampler } = this.#options;
+    const isFollowed = named.some((key) => keys.follows(key));
+    if (keys.mayLock(shape) || (isFollowed && !READS.has(name))) return false;
+    return sampler.admit(`${this.#connection.by} ${shape} ${isFollowed}`) === undefined;
   }
 
   #mark(): void {
@@ -104,41 +137,51 @@ export class RedisProtocol implements Protocol {
   #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
     const { by, newId, toServer } = this.#connection;
     const { name, topic, text, shape, listens } = command;
-    const { expiringShapes } = this.#options;
+    const { expiringShapes, sampler } = this.#options;
     const expiring = expiringShapeIn(command, words);
     if (expiring !== undefined) expiringShapes.add(expiring);
     const setsExpiry = topic === 'lock' && expiringShapes.has(shape);
-    const request = { id: newId(), topic, text, shape, ...(listens && { listens }), ...(setsExpiry && { setsExpiry }) };
-    const sent = { by, request, words, isAnswered: false };
-    this.#sender?.add(sent);
-    if (command.getsReply) this.#awaited.push({ command, sent, confirmations: words.length - 1 });
+    const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
+    const plain = { id: newId(), topic, text, shape };
+    const hasMore = listens || setsExpiry || omitted;
+    const request = hasMore
+      ? { ...plain, ...(listens && { listens }), ...(setsExpiry && { setsExpiry }), ...(omitted && { omitted }) }
+      : plain;
+    const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };
+    if (sent.isRecorded || SCRIPTS.has(name)) this.#sender?.add(sent);
+    if (command.getsReply) this.#awaited.push({ command, sent, confirmations: words.length - 1, isUnderWay: this.#isMidway.client });
     this.#isStream ||= STREAMS.includes(name);
-    toServer(bytes, request);
+    toServer(bytes, sent.isRecorded ? request : undefined);
   }
 
   fromServer(chunk: Buffer): void {
-    for (const message of this.#readers.server.push(chunk)) {
-      this.#reply(message);
+    for (const { value, bytes } of this.#readers.server.push(chunk)) {
+      this.#isMidway.server = !value;
+      if (value) this.#reply(value, bytes);
+      else this.#connection.toClient(bytes);
       this.#emitInjected();
     }
   }
 
-  #reply({ value, bytes }: RespMessage): void {
-    const { toClient } = this.#connection;
+  #reply(value: RespValue, bytes: Buffer): void {
+    const { by, toClient } = this.#connection;
+    const { keys, sampler } = this.#options;
     const [next] = this.#awaited;
     const awaited = typeof next === 'object' ? next : undefined;
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
       const request = this.#confirm(value, awaited);
-      toClient(bytes, { ...(request !== undefined && { request }), text: describePush(value, this.#options.keys) });
+      const text = describePush(value, keys);
+      // Its text names only the channels and keys that concern the lock, which in a preflight are all.
+      const isRecorded = request !== undefined || (text.includes(' ') && !keys.isPreflight) || sampler.admit(`${by} push`) !== undefined;
+      toClient(bytes, isRecorded ? { ...(request !== undefined && { request }), text } : undefined);
       return;
     }
     this.#awaited.shift();
     const error = isError(value) && { error: true as const };
     if (awaited) {
-      const { results, disclosure } = awaited.command;
       this.#onAnswered(awaited, value);
-      const text = results ? describeResults(value, results) : describeReply(value, disclosure);
-      toClient(bytes, { request: awaited.sent.request.id, text, ...error });
+      const { command, sent } = awaited;
+      toClient(bytes, sent.isRecorded ? { request: sent.request.id, text: textOfReply(value, command), ...error } : undefined);
     } else if (next === undefined) toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
     else if (next === 'marker' && error) this.#markedAt = undefined;
   }
@@ -150,7 +193,7 @@ export class RedisProtocol implements Protocol {
     awaited.confirmations -= 1;
     // Without a channel, UNSUBSCRIBE ends all subscriptions of its family.
     if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) this.#awaited.shift();
-    return awaited.sent.request.id;
+    return awaited.sent.isRecorded ? awaited.sent.request.id : undefined;
   }
 
   #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
@@ -168,14 +211,15 @@ export class RedisProtocol implements Protocol {
   }
 
   errorsFor(request: Request): readonly ServerError[] {
-    const command = this.#awaitedOf(request)?.command;
+    const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
+    if (isUnderWay) return [];
     if (!command?.hasKeys || command.isInTransaction || SUBSCRIPTIONS.has(command.name) || command.name.endsWith('PUBLISH')) return [];
     const { effects, isInCluster, watched } = this.#options;
     const effect = effects.get(request.shape);
     return [
       ...(watched && command.name.startsWith('EVALSHA') ? (['NOSCRIPT'] as const) : []),
       ...(effect && !isInCluster ? (['READONLY'] as const) : []),
-      'LOADING',
+      ...(command.name === 'WATCH' ? [] : (['LOADING'] as const)),
       ...(effect === 'creates' ? (['OOM'] as const) : []),
     ];
   }
@@ -195,10 +239,14 @@ export class RedisProtocol implements Protocol {
 
   /** An injected error waits for the replies to all earlier requests. */
   #emitInjected(): void {
+    if (this.#isMidway.server) return;
     for (let [next] = this.#awaited; typeof next === 'object' && next.injected; [next] = this.#awaited) {
       this.#awaited.shift();
       const reply = { request: next.sent.request.id, text: next.injected, error: true, injected: true } as const;
-      this.#connection.toClient(Buffer.from(`-${next.injected} ${ERROR_TEXTS[next.injected]}\r\n`), reply);
+      // Since Redis 7, a write that fails within a script names that script.
+      const hash = next.injected === 'LOADING' ? undefined : scriptHashOf(next.command.name, next.sent.words);
+      const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
+      this.#connection.toClient(Buffer.from(`-${next.injected} ${ERROR_TEXTS[next.injected]}${place}\r\n`), reply);
     }
   }
 

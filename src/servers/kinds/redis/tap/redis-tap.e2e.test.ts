@@ -86,7 +86,7 @@ const clientOf = async (name: string): Promise<Client> => {
   await once(socket, 'connect');
   const [reader, awaited] = [new RespReader('server'), [] as ((text: string | undefined) => void)[]];
   socket.on('data', (chunk: Buffer) => {
-    for (const { value } of reader.push(chunk)) awaited.shift()?.(value.text);
+    for (const { value } of reader.push(chunk)) if (value) awaited.shift()?.(value.text);
   });
   const ask: Client['ask'] = (command, ...words) => {
     socket.write(encodeCommand(...command.split(' '), ...words));
@@ -184,6 +184,23 @@ it('answers with errors that the request could get', async () => {
   expect(await c1.ask('GET orders')).toBe('a');
 });
 
+it('offers no OOM to a script that first removes something', async () => {
+  const c1 = await clientOf('c1');
+  const acquire = () =>
+    c1.ask('EVAL', "redis.call('zremrangebyscore', KEYS[1], 0, 0) return redis.call('zadd', KEYS[1], 1, 'a')", '1', 'orders');
+  await acquire();
+  await eventually(() => expect(changes()).toHaveLength(2));
+  const trap = await tap.setTrap(TRAP);
+  void acquire();
+  expect((await trap.sprung)?.errors).toEqual(['READONLY', 'LOADING']);
+});
+
+it('names the database of a change', async () => {
+  const c1 = await clientOf('c1');
+  for (const command of ['SELECT 3', 'SET orders a']) await c1.ask(command);
+  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'change', db: 3, by: 'c1' })));
+});
+
 it('keeps the meaning of a pulled cable', async () => {
   const c1 = await clientOf('c1');
   await c1.ask('CLIENT SETNAME cut-off');
@@ -208,13 +225,18 @@ it('refuses connections while its link does', async () => {
   expect(await (await clientOf('c1')).ask('PING')).toBe('PONG');
 });
 
-it('passes on data that it cannot read', async () => {
+it('follows the lock beside a value of 40 MB', async () => {
+  const c1 = await clientOf('c1');
+  await c1.ask('MSET large', 'x'.repeat(40_000_000), 'orders', 'a');
+  await Promise.all([c1.ask('GET large'), c1.ask('DEL orders')]);
+  await vi.waitFor(() => expect(changes()).toEqual(['watch on', 'c1 MSET created a', 'c1 DEL deleted']), { timeout: 60_000 });
+  expect(c1.socket.bytesRead).toBe('+OK\r\n$40000000\r\n\r\n:1\r\n'.length + 40_000_000);
+});
+
+it('passes on data that it cannot read, and says so', async () => {
   const { host, port } = addressOf('c1');
   const socket = connect(port, host);
-  // The tap reads no message of this size.
-  const value = 'x'.repeat(9 * 1_024 * 1_024);
-  socket.write(Buffer.concat([encodeCommand('SET', 'large', value), encodeCommand('GET', 'large'), encodeCommand('QUIT')]));
-  const replies = Buffer.concat(await socket.toArray());
-  expect(replies.equals(Buffer.from(`+OK\r\n$${value.length}\r\n${value}\r\n+OK\r\n`))).toBe(true);
-  expect(written()).toContainEqual(expect.objectContaining({ topic: 'burst' }));
+  socket.write('"PING"\r\nQUIT\r\n');
+  expect(String(Buffer.concat(await socket.toArray()))).toBe('+PONG\r\n+OK\r\n');
+  expect(written()).toContainEqual(expect.objectContaining({ type: 'unreadable', by: 'c1' }));
 });

@@ -2,12 +2,14 @@
 import type { OpenKindTap } from '../../../links/tap/protocol.ts';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.ts';
 import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
+import { Sampler } from './sampler.ts';
 
-export const openRedisTap: OpenKindTap = ({ servers, keys, write }) => {
+export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
+  const sampler = new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const expiringShapes = new Set<string>();
-  const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape } }, { what }) => {
-    if (effects.get(shape) !== 'creates') effects.set(shape, what === 'created' ? 'creates' : 'writes');
+  const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {
+    if (effects.get(shape) !== 'creates') effects.set(shape, what === 'created' && firstWrite !== 'needs none' ? 'creates' : 'writes');
   };
   const watches = new Map(
     servers.flatMap(({ name: node, role, admin: address }) =>
@@ -20,7 +22,7 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, write }) => {
     protocol(connection) {
       const watch = watches.get(connection.node);
       const watched = watch && { senders: watch.senders, onNotificationsSet: () => watch.attachAgain() };
-      return new RedisProtocol(connection, { keys, effects, expiringShapes, isInCluster, ...(watched && { watched }) });
+      return new RedisProtocol(connection, { keys, sampler, effects, expiringShapes, isInCluster, ...(watched && { watched }) });
     },
     watch: {
       attached: Promise.all(all.map(({ attached }) => attached)).then(() => {}),

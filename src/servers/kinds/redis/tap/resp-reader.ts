@@ -1,4 +1,7 @@
-/** Splits one direction of a Redis connection into messages (RESP2, RESP3 and inline commands), and keeps the bytes of each. */
+/**
+ * Splits one direction of a Redis connection into messages (RESP2, RESP3 and inline commands). It reads each byte once, and keeps only the
+ * beginning of a long string.
+ */
 import { textOf } from '../../../../history/encoding.ts';
 
 /** `kind` is its first character, such as `$` or `*`. A null has neither `text` nor `items`. */
@@ -8,17 +11,40 @@ export interface RespValue {
   readonly items?: readonly RespValue[];
 }
 
-export interface RespMessage {
-  readonly value: RespValue;
+/** A message. A long one comes in several pieces, and only the last has the `value`. */
+export interface RespPiece {
+  readonly value?: RespValue;
   readonly bytes: Buffer;
 }
 
-const MOST_BYTES = 8 * 1_024 * 1_024;
+/** Reads a status line that may be of any length. */
+export interface StatusReader {
+  add(bytes: Buffer): void;
+  /** Ends the line. */
+  take(): RespValue;
+}
+
+export interface RespReaderOptions {
+  /** Later items of a list are left out. */
+  readonly mostItems?: number;
+  readonly status?: StatusReader;
+}
+
+interface OpenList {
+  readonly kind: string;
+  readonly items: RespValue[];
+  missing: number;
+}
+
+/** A longer message is handed over before its end has come. */
+const MOST_HELD = 256 * 1_024;
+const LONGEST_STRING = 4 * 1_024;
+export const LONGEST_SCRIPT = 1_024 * 1_024;
 /** Redis has the same limit for an inline command. */
 const LONGEST_INLINE = 64 * 1_024;
-const NO_BYTES: Buffer = Buffer.alloc(0);
-const [CR, LF] = [13, 10];
+const [CR, LF, ZERO, NINE, DOLLAR] = Buffer.from('\r\n09$') as unknown as [number, number, number, number, number];
 const [LINES, BULKS, LISTS, MAPS] = ['+-:_#,(', '$=!', '*~>', '%|'];
+const INLINE = 'inline';
 const INLINE_WORD = /"((?:\\.|[^"\\])*)"|'([^']*)'|\S+/g;
 
 export const encodeCommand = (...words: readonly string[]): Buffer =>
@@ -28,101 +54,160 @@ export const isError = ({ kind }: RespValue): boolean => kind === '-' || kind ==
 
 export const textsOf = (value: RespValue | undefined): string[] => (value?.items ?? []).map(({ text = '' }) => text);
 
+/** How many bytes are kept of the word that follows these. A script is known by the hash of its whole source. */
+export const roomAfter = (words: readonly RespValue[]): number =>
+  words.length <= 2 && /^(?:eval(?:_ro)?|script)$/i.test(words[0]?.text ?? '') ? LONGEST_SCRIPT : LONGEST_STRING;
+
+const joined = (parts: readonly Buffer[]): Buffer => (parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts));
+
+/** Makes no view of the bytes, which costs more than decoding a short text. */
+export const textBetween = (bytes: Buffer, from: number, to: number): string => {
+  const text = bytes.toString('utf8', from, to);
+  return text.includes('\ufffd') ? textOf(bytes.subarray(from, to)) : text;
+};
+
+const inlineCommand = (line: string): RespValue => {
+  if (!/^\s*(?:[a-z][\w.]*(?:\s|$)|$)/i.test(line)) throw new Error('this is no inline command');
+  const words = [...line.matchAll(INLINE_WORD)].map(([word, double, single]) => double ?? single ?? word);
+  return { kind: '*', items: words.map((text) => ({ kind: '$', text })) };
+};
+
 export class RespReader {
   readonly #side: 'client' | 'server';
-  #chunks: Buffer[] = [];
-  #length = 0;
-  /** The next message is known to have at least so many bytes. */
-  #needed = 0;
-  #data = NO_BYTES;
+  readonly #options: RespReaderOptions;
+  /** The bytes that belong to no returned piece. */
+  #held: Buffer[] = [];
+  #heldLength = 0;
+  /** The lists around the current place, outermost first. */
+  readonly #lists: OpenList[] = [];
+  /** The kind of the line or string that is being read, what is kept of it, and how much more may be. */
+  #kind: string | undefined;
+  #kept: Buffer[] = [];
+  #room = 0;
+  /** The bytes that are missing of a string, with its CR LF. */
+  #missing = 0;
   #at = 0;
 
-  constructor(side: 'client' | 'server') {
+  constructor(side: 'client' | 'server', options: RespReaderOptions = {}) {
     this.#side = side;
+    this.#options = options;
   }
 
-  /** @returns the messages that are now complete @throws if the data is no RESP, or a message is too large. Then no byte of this call is consumed. */
-  push(chunk: Buffer): RespMessage[] {
-    this.#chunks.push(chunk);
-    this.#length += chunk.length;
-    if (this.#length < this.#needed) return [];
-    const data = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
-    [this.#data, this.#at, this.#needed] = [data, 0, 0];
-    const messages: RespMessage[] = [];
+  /** @throws if the data is no RESP. Then `unread` has all bytes of this call. */
+  push(chunk: Buffer): RespPiece[] {
+    const pieces: RespPiece[] = [];
+    const earlier = this.#held.length;
+    this.#held.push(chunk);
     let from = 0;
-    for (let value = this.#message(); value; value = this.#message()) {
-      messages.push({ value, bytes: data.subarray(from, this.#at) });
+    for (this.#at = 0; this.#at < chunk.length; ) {
+      const item = this.#missing > 0 ? this.#readString(chunk) : (this.#wholeString(chunk) ?? this.#readLine(chunk));
+      const value = item && this.#place(item);
+      if (!value) continue;
+      const bytes = chunk.subarray(from, this.#at);
+      pieces.push({ value, bytes: from === 0 ? joined([...this.#held.slice(0, earlier), bytes]) : bytes });
       from = this.#at;
     }
-    this.#needed = Math.max(0, this.#needed - from);
-    if (Math.max(this.#needed, data.length - from) > MOST_BYTES) throw new Error('the message is too large');
-    this.#chunks = from < data.length ? [data.subarray(from)] : [];
-    this.#length = data.length - from;
-    this.#data = NO_BYTES;
-    return messages;
+    if (from > 0) [this.#held, this.#heldLength] = [from < chunk.length ? [chunk.subarray(from)] : [], 0];
+    // It goes on counting after a piece, so the rest of a long message is not held.
+    this.#heldLength += chunk.length - from;
+    if (this.#heldLength > MOST_HELD) pieces.push({ bytes: this.unread() });
+    return pieces;
   }
 
-  /** Hands over the bytes that belong to no returned message. */
+  /** Hands over the bytes that belong to no returned piece. */
   unread(): Buffer {
-    [this.#length, this.#needed] = [0, 0];
-    return Buffer.concat(this.#chunks.splice(0));
+    return joined(this.#held.splice(0));
   }
 
-  #message(): RespValue | undefined {
-    const first = this.#data[this.#at];
-    if (first === undefined) return undefined;
-    if (this.#side === 'server') return this.#value();
-    if (first !== '*'.charCodeAt(0)) return this.#inline();
-    const command = this.#value();
-    if (command?.items?.some(({ kind, text }) => kind !== '$' || text === undefined)) throw new Error('a command consists of strings');
-    return command;
+  /** The usual case: a short string that this chunk has from its beginning to its end. */
+  #wholeString(chunk: Buffer): RespValue | undefined {
+    if (this.#kind !== undefined || chunk[this.#at] !== DOLLAR || this.#lists.length === 0) return undefined;
+    let [at, size] = [this.#at + 1, 0];
+    for (let byte = chunk[at] ?? 0; byte >= ZERO && byte <= NINE; byte = chunk[++at] ?? 0) size = 10 * size + byte - ZERO;
+    const end = at + 2 + size;
+    if (size === 0 || size > LONGEST_STRING || chunk[at] !== CR || chunk[at + 1] !== LF || end + 2 > chunk.length) return undefined;
+    this.#at = end + 2;
+    return { kind: '$', text: textBetween(chunk, at + 2, end) };
   }
 
-  #inline(): RespValue | undefined {
-    const end = this.#data.indexOf(LF, this.#at);
-    const line = textOf(this.#data.subarray(this.#at, end < 0 ? undefined : end));
-    if (line.length > LONGEST_INLINE || !/^\s*(?:[a-z][\w.]*(?:\s|$)|$)/i.test(line)) throw new Error('this is no inline command');
+  #keep(bytes: Buffer): void {
+    if (this.#room > 0) this.#kept.push(bytes.length > this.#room ? bytes.subarray(0, this.#room) : bytes);
+    this.#room -= bytes.length;
+  }
+
+  #takeText(): string {
+    const text = textOf(joined(this.#kept));
+    this.#kept = [];
+    this.#kind = undefined;
+    return text;
+  }
+
+  #beginLine(chunk: Buffer): string {
+    const kind = String.fromCharCode(chunk[this.#at] ?? 0);
+    const isInList = this.#lists.length > 0;
+    this.#room = LONGEST_INLINE;
+    if (this.#side === 'client' && !isInList && kind !== '*' && /[a-z\s]/i.test(kind)) return INLINE;
+    const isKnown = LINES.includes(kind) || BULKS.includes(kind) || LISTS.includes(kind) || MAPS.includes(kind);
+    if (this.#side === 'client' ? kind !== (isInList ? '$' : '*') : !isKnown) throw new Error('this is no RESP');
+    this.#at += 1;
+    return kind;
+  }
+
+  /** @returns the value that ends with this line, if any */
+  #readLine(chunk: Buffer): RespValue | undefined {
+    this.#kind ??= this.#beginLine(chunk);
+    const kind = this.#kind;
+    const status = kind === '+' ? this.#options.status : undefined;
+    const end = chunk.indexOf(LF, this.#at);
+    const bytes = chunk.subarray(this.#at, end < 0 ? chunk.length : end);
+    this.#at += bytes.length + (end < 0 ? 0 : 1);
+    if (status) status.add(bytes);
+    else this.#keep(bytes);
+    const isCut = this.#room < 0;
+    if (isCut && !LINES.includes(kind)) throw new Error('a line is too long');
     if (end < 0) return undefined;
-    this.#at = end + 1;
-    const words = [...line.matchAll(INLINE_WORD)].map(([word, double, single]) => double ?? single ?? word);
-    return { kind: '*', items: words.map((text) => ({ kind: '$', text })) };
-  }
-
-  #value(): RespValue | undefined {
-    const [data, from] = [this.#data, this.#at];
-    if (from >= data.length) return undefined;
-    const kind = String.fromCharCode(data[from] ?? 0);
-    const isLine = LINES.includes(kind);
-    if (!isLine && !BULKS.includes(kind) && !LISTS.includes(kind) && !MAPS.includes(kind)) throw new Error('this is no RESP');
-    const end = data.indexOf(LF, from);
-    if (end < 0) return undefined;
-    if (data[end - 1] !== CR) throw new Error('a line must end with CR LF');
-    this.#at = end + 1;
-    if (isLine) return kind === '_' ? { kind } : { kind, text: textOf(data.subarray(from + 1, end - 1)) };
-    const head = data.toString('latin1', from + 1, end - 1);
-    if (head === '-1') return { kind };
-    if (!/^\d+$/.test(head)) throw new Error('a length must be a number');
-    return BULKS.includes(kind) ? this.#bulk(kind, Number(head)) : this.#aggregate(kind, Number(head));
-  }
-
-  #bulk(kind: string, size: number): RespValue | undefined {
-    const [from, next] = [this.#at, this.#at + size + 2];
-    if (next > this.#data.length) {
-      this.#needed = next;
-      return undefined;
+    if (status) {
+      this.#kind = undefined;
+      return status.take();
     }
-    this.#at = next;
-    return { kind, text: textOf(this.#data.subarray(from, from + size)) };
+    const line = this.#takeText();
+    if (kind === INLINE) return inlineCommand(line);
+    if (!isCut && !line.endsWith('\r')) throw new Error('a line must end with CR LF');
+    return this.#valueOf(kind, line.slice(0, -1));
   }
 
-  #aggregate(kind: string, size: number): RespValue | undefined {
-    const items: RespValue[] = [];
-    for (let missing = MAPS.includes(kind) ? 2 * size : size; missing > 0; missing -= 1) {
-      const item = this.#value();
-      if (!item) return undefined;
-      items.push(item);
-    }
+  #valueOf(kind: string, line: string): RespValue | undefined {
+    if (LINES.includes(kind)) return kind === '_' ? { kind } : { kind, text: line };
+    if (line === '-1' && (this.#side === 'server' || kind === '*')) return { kind };
+    if (!/^\d+$/.test(line)) throw new Error('a length must be a number');
+    const size = Number(line);
+    if (BULKS.includes(kind)) {
+      const room = size > LONGEST_STRING ? roomAfter(this.#lists[0]?.items ?? []) : size;
+      [this.#kind, this.#missing, this.#room] = [kind, size + 2, Math.min(size, room)];
+    } else if (size === 0) return { kind, items: [] };
+    else this.#lists.push({ kind, items: [], missing: MAPS.includes(kind) ? 2 * size : size });
+    return undefined;
+  }
+
+  #readString(chunk: Buffer): RespValue | undefined {
+    const length = Math.min(this.#missing, chunk.length - this.#at);
+    if (this.#room > 0) this.#keep(chunk.subarray(this.#at, this.#at + Math.min(length, this.#room)));
+    this.#at += length;
+    this.#missing -= length;
+    return this.#missing > 0 ? undefined : { kind: this.#kind ?? '$', text: this.#takeText() };
+  }
+
+  /** Adds a value to its list. @returns the message that is now complete, if any */
+  #place(item: RespValue): RespValue | undefined {
     // Attributes precede the value that they belong to.
-    return kind === '|' ? this.#value() : { kind, items };
+    for (let value = item; value.kind !== '|'; this.#lists.pop()) {
+      const list = this.#lists.at(-1);
+      if (!list) return value;
+      if (list.items.length !== this.#options.mostItems) list.items.push(value);
+      list.missing -= 1;
+      if (list.missing > 0) break;
+      value = { kind: list.kind, items: list.items };
+    }
+    return undefined;
   }
 }

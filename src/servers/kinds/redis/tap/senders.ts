@@ -5,7 +5,7 @@
 import type { Request } from '../../../links/tap/protocol.ts';
 
 const MARKER = 'redlock-chaos:connection:';
-const MOST_UNSEEN_REQUESTS = 1_000;
+const MOST_UNSEEN_REQUESTS = 10_000;
 /** The requests of a closed connection may still be under way, for example in a link that is down. */
 const MOST_CLOSED_CONNECTIONS = 1_000;
 
@@ -13,7 +13,11 @@ export interface SentRequest {
   readonly by: string;
   readonly request: Request;
   readonly words: readonly string[];
+  /** It has a line in the history. */
+  readonly isRecorded: boolean;
   isAnswered: boolean;
+  /** Of a script. Once it has written anything, Redis no longer refuses it for lack of memory. */
+  firstWrite?: 'needs memory' | 'needs none' | undefined;
 }
 
 /** One connection. */

@@ -9,8 +9,8 @@ interface SnapshotKey {
   readonly key: string;
   readonly type: string;
   readonly ttl: Millis | undefined;
-  /** Each with its value or score. */
-  readonly entries: readonly (readonly [EntryName, string | undefined])[];
+  /** Each with its value or score. A field of a hash may have its own time to live. */
+  readonly entries: readonly (readonly [name: EntryName, content: string | undefined, ttl?: Millis | undefined])[];
 }
 
 export interface Snapshot {
@@ -32,7 +32,13 @@ for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
       elseif kind == 'hash' then content = redis.call('HGETALL', key)
       elseif kind == 'set' then content = redis.call('SMEMBERS', key)
       elseif kind == 'zset' then content = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES') end
-      if kind ~= 'none' and not seen[db .. ' ' .. key] then found[#found + 1] = {db, key, kind, redis.call('PTTL', key), content} end
+      local ttls = {}
+      for at = 1, kind == 'hash' and #content or 0, 2 do
+        local ttl = redis.pcall('HPTTL', key, 'FIELDS', 1, content[at])[1]
+        if not ttl then break end
+        ttls[#ttls + 1] = ttl
+      end
+      if kind ~= 'none' and not seen[db .. ' ' .. key] then found[#found + 1] = {db, key, kind, redis.call('PTTL', key), ttls, content} end
       seen[db .. ' ' .. key] = true
     end
   end
@@ -46,17 +52,19 @@ export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
     ...patterns.map((pattern) => pattern.replace(/[\\[\]?]/g, '\\$&')),
   );
 
-const entriesOf = (type: string, content: readonly string[]): SnapshotKey['entries'] => {
+const ttlOf = (text: string | undefined): Millis | undefined => (Number(text) >= 0 ? Number(text) : undefined);
+
+const entriesOf = (type: string, content: readonly string[], ttls: readonly string[]): SnapshotKey['entries'] => {
   if (type === 'set') return content.map((member) => [member, undefined]);
   if (type !== 'hash' && type !== 'zset') return [[undefined, content[0]]];
-  return content.flatMap((name, index) => (index % 2 === 0 ? [[name, content[index + 1]] as const] : []));
+  return content.flatMap((name, index) => (index % 2 === 0 ? [[name, content[index + 1], ttlOf(ttls[index / 2])] as const] : []));
 };
 
 export const parseSnapshot = ({ items: [time, replication, found] = [] }: RespValue): Snapshot => {
   const [seconds, micros] = textsOf(time);
   const keys = (found?.items ?? []).map((item): SnapshotKey => {
     const [db = '', key = '', type = '', ttl] = textsOf(item);
-    return { db, key, type, ttl: Number(ttl) < 0 ? undefined : Number(ttl), entries: entriesOf(type, textsOf(item.items?.at(-1))) };
+    return { db, key, type, ttl: ttlOf(ttl), entries: entriesOf(type, textsOf(item.items?.at(-1)), textsOf(item.items?.at(-2))) };
   });
   return { at: Number(seconds) * 1_000 + Number(micros) / 1_000, replication: replication?.text ?? '', keys };
 };

@@ -1,6 +1,7 @@
 /** A copy of one key of Redis. It is kept up to date from keyspace events and their commands, and says how each entry changes. */
 import type { ChangeKind } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
+import { optionsOf } from './describe-command.ts';
 import type { MonitorLine } from './monitor-line.ts';
 
 /** Strings, lists and streams have one entry without a name. */
@@ -16,6 +17,8 @@ interface Entry {
   /** Absent for a member, and where the value is not followed. */
   readonly value?: string | undefined;
   readonly score?: number;
+  /** Of a field with its own expiry, by the server's wall clock. */
+  readonly deadline?: Millis | undefined;
 }
 
 /** Events of lists, streams and parts of strings. They change the value in a way that is not followed. */
@@ -39,13 +42,13 @@ const pairsOf = (words: readonly string[]): (readonly [string, string])[] =>
 
 export const scoreOf = (word: string): number => Number(word.replace(/^\(/, '').replace(/inf(inity)?$/i, 'Infinity'));
 
-/** The options of SET follow its value, and those of GETEX its key. */
-const optionsOf = (words: readonly string[]): string[] => words.slice(upper(words[0]) === 'SET' ? 3 : 2).map(upper);
+/** The words after `FIELDS` and their number. */
+const fieldsOf = (words: readonly string[]): readonly string[] => words.slice(words.map(upper).indexOf('FIELDS', 2) + 2);
 
 const deadlineIn = ({ words, at }: MonitorLine): Millis | undefined => {
   const name = upper(words[0]);
-  const implied = TIME_OPTIONS[name];
-  const options = implied ? [implied, words[2]] : name === 'SET' || name === 'GETEX' ? optionsOf(words) : [];
+  const implied = TIME_OPTIONS[name.replace(/^H(?=P?EXPIRE)/, '')];
+  const options = implied ? [implied, words[2]] : optionsOf(name, words);
   const index = options.findIndex((option = '') => Object.hasOwn(TIME_UNITS, option));
   const option = options[index];
   if (option === undefined) return undefined;
@@ -56,6 +59,17 @@ export class StoredKey {
   readonly entries = new Map<EntryName, Entry>();
   /** By the server's wall clock. */
   deadline: Millis | undefined;
+
+  /** Undefined if the entry is gone, or does not expire. */
+  deadlineOf(name: EntryName): Millis | undefined {
+    const entry = this.entries.get(name);
+    const deadlines = entry ? [entry.deadline, this.deadline].filter((deadline) => deadline !== undefined) : [];
+    return deadlines.length > 0 ? Math.min(...deadlines) : undefined;
+  }
+
+  asCreated(): EntryChange[] {
+    return [...this.entries].map(([entry, { value }]) => ({ entry, what: 'created', value }));
+  }
 
   /** Removes these entries. Default: all. */
   remove(what: ChangeKind, names: readonly EntryName[] = [...this.entries.keys()]): EntryChange[] {
@@ -68,7 +82,10 @@ export class StoredKey {
     if (event === 'expired') return this.remove('expired');
     if (event === 'evicted') return this.remove('dropped');
     if (OPAQUE_WRITES.test(event)) return [this.#put(undefined, {}, 'overwritten')];
+    if (event === 'hexpired') return this.#fieldExpired();
     if (!command) return undefined;
+    if (event === 'hexpire' || event === 'hpersist') return this.#expireFields(command);
+    if (event === 'hset' && upper(command.words[0]) === 'HSETEX') return this.#setFields(command);
     if (event === 'set') return this.#set(key, command);
     if (event === 'expire' || event === 'persist') return this.#expire(command);
     return event.startsWith('z') ? this.#applyToScores(event, command.words) : this.#applyToValues(event, command.words);
@@ -84,25 +101,53 @@ export class StoredKey {
   #set(key: string, command: MonitorLine): EntryChange[] {
     const { words } = command;
     const name = upper(words[0]);
-    const value = name.startsWith('MSET') ? new Map(pairsOf(words.slice(1))).get(key) : words[name.endsWith('SETEX') ? 3 : 2];
-    if (name !== 'SET' || !optionsOf(words).includes('KEEPTTL')) this.deadline = deadlineIn(command);
+    const pairs = name === 'MSETEX' ? words.slice(2, 2 + 2 * Number(words[1])) : words.slice(1);
+    const value = name.startsWith('MSET') ? new Map(pairsOf(pairs)).get(key) : words[name.endsWith('SETEX') ? 3 : 2];
+    if (!optionsOf(name, words).includes('KEEPTTL')) this.deadline = deadlineIn(command);
     const parts = [...this.entries.keys()].filter((entry) => entry !== undefined);
     return [...this.remove('deleted', parts), this.#put(undefined, { value })];
   }
 
   #expire(command: MonitorLine): EntryChange[] {
     // Its `set` has had the time already.
-    if (/^P?SET/.test(upper(command.words[0]))) return [];
+    if (/^[MP]?SET/.test(upper(command.words[0]))) return [];
     this.deadline = deadlineIn(command);
     return [...this.entries].map(([entry, { value }]) => ({ entry, what: 'renewed', value }));
   }
 
-  #increment(entry: EntryName, by: number): EntryChange {
-    const sum = Number(this.entries.has(entry) ? this.entries.get(entry)?.value : 0) + by;
-    return this.#put(entry, { value: Number.isNaN(sum) ? undefined : String(sum) }, by === 0 ? 'renewed' : 'overwritten');
+  #setFields(command: MonitorLine): EntryChange[] {
+    const keeps = optionsOf('HSETEX', command.words).includes('KEEPTTL');
+    return pairsOf(fieldsOf(command.words)).map(([field, value]) =>
+      this.#put(field, { value, deadline: keeps ? this.entries.get(field)?.deadline : deadlineIn(command) }),
+    );
   }
 
-  #applyToValues(event: string, [name, , ...rest]: readonly string[]): EntryChange[] | undefined {
+  #expireFields(command: MonitorLine): EntryChange[] | undefined {
+    // Its `hset` has had the time already.
+    if (upper(command.words[0]) === 'HSETEX') return [];
+    const fields = fieldsOf(command.words).filter((field) => this.entries.has(field));
+    // With a condition such as GT, the event does not tell which fields have changed.
+    if (fields.length > 1 && /^(?:NX|XX|GT|LT)$/.test(upper(command.words[3]))) return undefined;
+    return fields.map((field) => this.#put(field, { ...this.entries.get(field), deadline: deadlineIn(command) }));
+  }
+
+  /** The event names no field, so it can be followed only while one field has an expiry. */
+  #fieldExpired(): EntryChange[] | undefined {
+    const expiring = [...this.entries].flatMap(([field, { deadline }]) => (deadline === undefined ? [] : [field]));
+    return expiring.length === 1 ? this.remove('expired', expiring) : undefined;
+  }
+
+  #increment(entry: EntryName, by: number): EntryChange {
+    const sum = Number(this.entries.has(entry) ? this.entries.get(entry)?.value : 0) + by;
+    return this.#put(
+      entry,
+      { ...this.entries.get(entry), value: Number.isNaN(sum) ? undefined : String(sum) },
+      by === 0 ? 'renewed' : 'overwritten',
+    );
+  }
+
+  #applyToValues(event: string, words: readonly string[]): EntryChange[] | undefined {
+    const [name, , ...rest] = words;
     // SMOVE names two keys before its member.
     const members = upper(name) === 'SMOVE' ? rest.slice(1) : rest;
     switch (event) {
@@ -116,6 +161,7 @@ export class StoredKey {
       case 'sadd':
         return members.flatMap((member) => (this.entries.has(member) ? [] : [this.#put(member, {})]));
       case 'hdel':
+        if (upper(name) === 'HGETDEL') return this.remove('deleted', fieldsOf(words));
         return upper(name) === 'HDEL' ? this.remove('deleted', members) : undefined;
       case 'srem':
         return this.remove('deleted', members);

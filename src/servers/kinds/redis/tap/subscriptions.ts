@@ -7,6 +7,8 @@ const MESSAGE = /^[ps]?message$/;
 export class Subscriptions {
   /** By family: channels, patterns (`p`) and shard channels (`s`). */
   readonly #names = new Map<string, Set<string>>();
+  /** With RESP3 every push begins with `>`, and a subscriber may send any command. */
+  #isResp3 = false;
 
   get #any(): boolean {
     return [...this.#names.values()].some(({ size }) => size > 0);
@@ -14,7 +16,7 @@ export class Subscriptions {
 
   /** Whether it is a message or a confirmation. With RESP2 they look like any list. `awaited`: the command whose reply comes next. */
   isPush({ kind, items }: RespValue, awaited: string | undefined): boolean {
-    if (kind !== '*') return kind === '>';
+    if (kind !== '*' || (this.#isResp3 && this.#any)) return kind === '>';
     const type = items?.[0]?.text ?? '';
     return CONFIRMATION.test(type) ? type.toUpperCase() === awaited || this.#any : MESSAGE.test(type) && this.#any;
   }
@@ -24,6 +26,7 @@ export class Subscriptions {
     const [type = '', name = ''] = textsOf(push);
     const [, family, ends] = CONFIRMATION.exec(type) ?? [];
     if (family === undefined) return undefined;
+    this.#isResp3 = push.kind === '>';
     const names = this.#names.get(family) ?? new Set();
     this.#names.set(family, names);
     if (ends) names.delete(name);

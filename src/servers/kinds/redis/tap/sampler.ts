@@ -1,0 +1,30 @@
+/** Thins out the traffic that does not concern the lock. A sample still shows the judge that a contender was active, and that its server answered. */
+import { RecentMap } from '../../../../history/recent-map.ts';
+import { type Clock, type Nanos, nanos } from '../../../../model/time.ts';
+
+/** Each kind gets this many lines at once, and then one in each interval. */
+const BURST = 50;
+const INTERVAL: Nanos = nanos(100);
+const KINDS_REMEMBERED = 1_000;
+
+export class Sampler {
+  readonly #clock: Pick<Clock, 'now'>;
+  /** `paidUntil`: when the lines so far would have been written at the steady rate. */
+  readonly #kinds = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(KINDS_REMEMBERED);
+
+  constructor(clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+  }
+
+  /** @returns undefined if this message is left out; else how many of its kind were left out since the last one that was not */
+  admit(kind: string): number | undefined {
+    const now = this.#clock.now();
+    const { paidUntil, omitted } = this.#kinds.get(kind) ?? { paidUntil: now, omitted: 0 };
+    const isAdmitted = paidUntil - now < BURST * INTERVAL;
+    this.#kinds.set(
+      kind,
+      isAdmitted ? { paidUntil: Math.max(paidUntil, now) + INTERVAL, omitted: 0 } : { paidUntil, omitted: omitted + 1 },
+    );
+    return isAdmitted ? omitted : undefined;
+  }
+}
