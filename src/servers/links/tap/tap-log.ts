@@ -3,7 +3,8 @@ import { closeSync, openSync } from 'node:fs';
 import { writeLine } from '../../../history/writer.ts';
 import { type ConversationLine, MOST_TAP_MEGABYTES, TAP } from '../../../model/conversation.ts';
 import type { Gap } from '../../../model/event.ts';
-import { type Clock, type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { Overload } from './overload.ts';
 
 const MOST_BYTES = MOST_TAP_MEGABYTES * 1_024 * 1_024;
 const LONGEST_TEXT = 160;
@@ -11,10 +12,6 @@ const LONGEST_TEXT = 160;
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
 const STALL: Nanos = nanos(TICK + 50);
-/** The tap is overloaded if it gets to its timer only a few times in this window, and a cache's traffic keeps it so busy. */
-const WINDOW: Nanos = nanos(5_000);
-const FEWEST_TICKS = 20;
-const LEAST_RATE = 1_000;
 
 export const bounded = (text: string, most = LONGEST_TEXT): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
 
@@ -51,21 +48,20 @@ export class TapLog {
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';
   #lastActive: Nanos;
-  /** Undefined after an overload. */
-  #window: { readonly from: Nanos; ticks: number; omitted: number } | undefined;
+  readonly #overload: Overload;
 
   constructor(options: TapLogOptions) {
     this.#options = options;
     this.#fd = openSync(options.file, 'a');
     this.#lastActive = options.clock.now();
-    this.#window = { from: this.#lastActive, ticks: 0, omitted: 0 };
+    this.#overload = new Overload(this.#lastActive);
     this.#timer = setInterval(() => this.#tick(), TICK);
   }
 
   add(line: ConversationLine): void {
     if (this.#state !== 'recording') return;
     const now = this.#noticeStall();
-    if (line.type === 'request' && this.#window) this.#window.omitted += line.omitted ?? 0;
+    this.#overload.see(line, now);
     if (this.#bytes < (this.#options.mostBytes ?? MOST_BYTES)) {
       this.#append(line, now);
       return;
@@ -90,14 +86,8 @@ export class TapLog {
   }
 
   #noticeOverload(now: Nanos): void {
-    if (!this.#window) return;
-    this.#window.ticks += 1;
-    const { from, ticks, omitted } = this.#window;
-    if (now - from < WINDOW) return;
-    const rate = 100 * Math.round((10 * omitted) / millis(now - from));
-    const isOverloaded = ticks < FEWEST_TICKS && rate >= LEAST_RATE;
-    if (isOverloaded) this.#append({ type: 'tap-overloaded', from, rate }, now);
-    this.#window = isOverloaded ? undefined : { from: now, ticks: 0, omitted: 0 };
+    const line = this.#overload.tick(now);
+    if (line) this.#append(line, now);
   }
 
   #tick(): void {
