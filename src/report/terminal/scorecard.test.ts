@@ -199,10 +199,10 @@ it('explains a bug by its own finding, and not by an overlap that every lock has
   expect(card([{ ...BAD, mistakes: ['release'], checks }])).toContain("NOT SAFE  c1 deleted c2's key.");
 });
 
-it.each([60, 80, 100])('keeps the table of questions within %i columns', (width) => {
+it.each([60, 80, 100])('keeps its head and the questions within %i columns', (width) => {
   const skipped = [{ ...LOCK, scenario: 'long-work', reason: `long-work needs ${'much '.repeat(40)}` }];
   const text = renderScorecard(scorecardOf({ runs: [SAFE, OF_ITS_KIND], skipped }), {}, { ...PLAIN, width });
-  const [table = ''] = text.slice(text.indexOf(' What if')).split('\n\n');
+  const table = text.slice(0, text.indexOf('--verbose'));
   expect(table).toContain('long-work needs much');
   expect(table.split('\n').filter((line) => line.length > width)).toEqual([]);
 });

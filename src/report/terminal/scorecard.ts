@@ -30,12 +30,12 @@ export const renderScorecard = (
   { verbose = false, keepsOnlyFailed = false, hasAccepted = false, isPartial = false, occasional = new Set() }: ScorecardOptions,
   options: TerminalOptions,
 ): string => {
-  const { lock, servers, groups, skipped } = card;
+  const { groups, skipped } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
   const first = groups.flatMap(({ runs }) => runs).find(({ status }) => !keepsOnlyFailed || status !== 'passed');
   const sections = [
-    [` ${style.bold(`Your lock: ${style.text(lock?.shortName ?? '')}`)}   ${style.dim(`on ${servers}, wanted by processes c1, c2, ...`)}`],
+    subjectLines(card, style),
     headlineLines(card, style),
     ...groups.filter(isExplained).map((group) => explainedGroup(group, { occasional, verbose }, style)),
     [
@@ -56,6 +56,12 @@ export const renderScorecard = (
     ],
   ];
   return `\n${sections.flatMap((lines) => (lines.length > 0 ? [lines.join('\n')] : [])).join('\n\n')}\n\n`;
+};
+
+const subjectLines = ({ lock, servers }: Scorecard, style: Style): string[] => {
+  const [name, where] = [`Your lock: ${style.text(lock?.shortName ?? '')}`, `on ${servers}, wanted by processes c1, c2, ...`];
+  const fits = widthOf(` ${name}   ${where}`) <= style.width;
+  return fits ? [` ${style.bold(name)}   ${style.dim(where)}`] : [` ${style.bold(name)}`, ` ${style.dim(where)}`];
 };
 
 export const headlineLines = ({ headline, scope }: Scorecard, style: Style): string[] => [
