@@ -10,7 +10,7 @@
 
 import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
-import { endedIncarnation, incarnationName } from '../model/life.ts';
+import { endedIncarnation, incarnationName, processOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { applyObservation } from './apply-observation.ts';
 import type { FaultSpans } from './fault-spans.ts';
@@ -49,6 +49,8 @@ export interface HoldChange {
 const GAPS_REMEMBERED = 16;
 /** For so many lines after the last `exit` of a key, an observation of the servers may still concern its grant. */
 const LATE_OBSERVATION = 1_000;
+/** The line about the write that made a grant may follow its `ok` by this much. */
+const LATE_CHANGE: Nanos = nanos(250);
 
 interface ContenderState {
   readonly pending: PendingOperations;
@@ -99,6 +101,7 @@ export class Holds {
 
   readonly #contract: Contract;
   readonly #selfDriven: boolean;
+  readonly #hasHiddenLease: boolean;
   readonly #servers: ServerState;
   readonly #lostLocks: LostLocks;
 
@@ -107,6 +110,7 @@ export class Holds {
     this.#contract = begin.contract ?? MUTEX;
     this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
     this.#selfDriven = begin.work ?? false;
+    this.#hasHiddenLease = begin.askedTtl !== undefined;
     this.#servers = servers;
     this.#lostLocks = new LostLocks(begin, faults, servers);
   }
@@ -198,6 +202,7 @@ export class Holds {
         return this.#observed(event);
       case 'change':
         this.#keys.get(event.key)?.owners.changed(event);
+        if (this.#hasHiddenLease) this.#rewritten(event);
         return undefined;
       case 'milestone':
         if (event.what === 'promoted' && event.node !== undefined)
@@ -347,6 +352,13 @@ export class Holds {
     // Answers may arrive out of order. The extension that was sent last decides.
     const { end = grant.leaseEnd } = grant.extensions.findLast(({ confirmed }) => confirmed) ?? {};
     grant.leaseEnd = Math.min(end, grant.releaseConfirmedAt);
+  }
+
+  /** A holder renews a lease in the value by writing that value again. */
+  #rewritten({ what, by, key, at }: EventOf<'change'>): void {
+    const grant = what === 'overwritten' ? this.open(key).find(({ contender }) => processOf(contender) === by)?.grant : undefined;
+    if (grant && at - grant.okAt > LATE_CHANGE)
+      grant.extensions.push({ op: 0, sentAt: at, end: Number.POSITIVE_INFINITY, confirmed: true, answers: [] });
   }
 
   #released(state: ContenderState, { type, key, at }: Outcome): void {

@@ -23,11 +23,18 @@ export interface LockModel {
   readonly timeout: Millis | undefined;
   /** The longest time for which the servers keep a lock after its owner has vanished. 0 for a lock that ends with its connection, or never. */
   readonly outlivesOwner: Nanos;
-  /** The lease that a lock keeps in the value of a key that never expires. */
+  /** The lease that a lock keeps in the value of its key. */
   readonly hiddenLease: Nanos | undefined;
+  /** It has neither a lease nor a session, and its servers can tie a lock to a connection. */
+  readonly mayEndWithConnection: boolean;
+  /** How long a waiter may leave a free lock alone. A failed attempt may leave a key behind, and then the waiter may back off. */
+  readonly longestWait: Nanos;
   /** The preflight saw a holder renew the lock. */
   readonly renews: boolean;
 }
+
+/** A correct waiter may sleep for this long between two attempts. */
+export const BACKOFF: Millis = 5_000;
 
 const isMeasured = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
 
@@ -50,5 +57,7 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: nanos(outlivesOwner(begin)),
   hiddenLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
+  mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
+  longestWait: nanos((outlivesOwner(begin) || (begin.askedTtl ?? begin.hiddenTtl ?? 0)) + BACKOFF),
   renews: begin.renewed === true,
 });

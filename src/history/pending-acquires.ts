@@ -4,14 +4,11 @@ import { endedIncarnation, incarnationOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { TidyMap } from './tidy-map.ts';
 
-/** A free lock is granted on request. A slow machine does not delay that for longer than this. */
-const LEAST_PATIENCE: Nanos = nanos(3_000);
-/** A failed attempt may leave keys behind. They expire after a ttl, and then the next attempt needs some time to succeed. */
-const AFTER_TTL: Nanos = nanos(1_000);
+const LEAST_PAUSE: Nanos = nanos(3_000);
 
-/** How long contenders may ask for a free lock in vain. A contender that pauses for longer than this between two attempts starts anew. */
-export const patienceFor = (ttl: Millis | undefined): Nanos =>
-  ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl) + AFTER_TTL, LEAST_PATIENCE);
+/** A contender that pauses for longer than this between two attempts begins a new wait. */
+const longestPause = (ttl: Millis | undefined): Nanos =>
+  ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl + 1_000), LEAST_PAUSE);
 
 /** A contender wants one lock at a time. If it tries several keys in turn, it has waited since the first attempt. */
 export interface PendingAcquire {
@@ -45,11 +42,11 @@ interface Slot {
 
 export class PendingAcquires {
   readonly #slots = new TidyMap<string, Slot>(({ isPending }) => !isPending);
-  readonly #patience: Nanos;
+  readonly #longestPause: Nanos;
   #count = 0;
 
   constructor(ttl: Millis | undefined) {
-    this.#patience = patienceFor(ttl);
+    this.#longestPause = longestPause(ttl);
   }
 
   /** @returns the wait that this line ends, if any */
@@ -86,7 +83,7 @@ export class PendingAcquires {
       this.#slots.set(life, { contender: writer, isPending: true, key, from: at, since: at, answeredAt: undefined });
       return;
     }
-    const startsAnew = slot.answeredAt !== undefined && at - slot.answeredAt > this.#patience;
+    const startsAnew = slot.answeredAt !== undefined && at - slot.answeredAt > this.#longestPause;
     if (!slot.isPending || slot.key !== key || startsAnew) slot.since = at;
     if (!slot.isPending) {
       this.#count += 1;

@@ -3,6 +3,7 @@
 import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
+import { ClosedConnections } from './closed-connections.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type HoldChange, Holds } from './holds.ts';
 import { KeyLeases } from './key-leases.ts';
@@ -39,6 +40,7 @@ export class RunState {
   readonly contract: Contract;
   readonly faults = new FaultSpans();
   readonly pauses = new Pauses();
+  readonly closedConnections = new ClosedConnections();
   readonly servers: ServerState;
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
@@ -62,6 +64,7 @@ export class RunState {
     if (event.type === 'fault') this.servers.fault(event, this.faults.see(event, line));
     else if (event.type === 'milestone') this.servers.milestone(event);
     else if (event.type === 'gap') this.pauses.add(event);
+    else if (event.type === 'connection') this.closedConnections.see(event);
     else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);
     const change = this.holds.observe(event, line);
     if (this.begin.witness) this.leases.observe(event, line, (key) => this.holds.open(key));

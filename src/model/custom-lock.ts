@@ -47,7 +47,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    * - `null`: it has no lease. It ends with its connection, or never.
    */
   readonly ownTtl?: Millis | null;
-  /** Its key never expires. The value is the time at which its lease ends, and the next holder takes the key over. */
+  /** Its value has the time at which its lease ends, and the next holder takes the key over. A time to live only cleans up. */
   readonly leaseInValue?: true;
   /** LOCK_TTL_MS while the preflight measured its lease. Only on servers of an unknown protocol. */
   readonly askedTtl?: Millis;

@@ -70,7 +70,7 @@ export interface Begin {
   readonly longWork?: true;
   /** Older histories have this in place of `askedTtl`, and only in such a run. */
   readonly hiddenTtl?: Millis;
-  /** The lease that a lock was asked for, if its key never expires. The key's value may say when that ends. */
+  /** The lease that a lock was asked for, if its key does not expire with it. The key's value may say when that ends. */
   readonly askedTtl?: Millis;
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];

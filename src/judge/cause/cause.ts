@@ -23,6 +23,9 @@ import type { UngrantedEntry } from './ungranted-entries.ts';
 /** A pause that ended this shortly before the end of the lease still explains an overrun. */
 const SHORTLY: Nanos = nanos(200);
 
+/** A pause explains an overrun only if it lasted for a third of the lease. This stands in for a lease that is not known. */
+const UNKNOWN_TIMEOUT: Nanos = nanos(1_500);
+
 /** Grants that are closer than this were under way together. */
 const AT_ONCE: Nanos = nanos(100);
 
@@ -147,7 +150,8 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   // A session had ended when the other holder was granted the lock.
   const lostAt = Number.isFinite(firstLeaseEnd) ? earlier.leaseEnd : later.grant.okAt;
   const pauses = run.pauses.of(contender).filter((gap) => !gap.program && gap.incarnation === incarnation);
-  const holderPause = pauses.find(({ from, to }) => to > okAt && from <= lostAt && to > lostAt - SHORTLY);
+  const least = (run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? UNKNOWN_TIMEOUT) / 3;
+  const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - SHORTLY);
   return { kind: 'overrun', lostAt, holderPause, serverFreeze: freezeBefore(lostAt, okAt, run) };
 };
 

@@ -3,9 +3,10 @@
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import type { Nanos } from '../../model/time.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import type { Facts } from './facts.ts';
+import { hasKey } from './holder.ts';
 
 export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos => grant?.start ?? keylessSince ?? enterAt;
 
@@ -15,11 +16,17 @@ const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
   return [losesKeys, deposesPrimary, handsOver, movesNodeClock, movesContenderClock].includes(true);
 };
 
-/** A lease outlasts a short fault, since clients renew after a third of it. Any other lock may end with its connection. */
-const canEndLock = (fault: FaultSpan, from: Nanos, to: Nanos, { run: { lock } }: Facts): boolean => {
+/** A long time to live may be a mere clean-up, beside a shorter lease that only the lock knows. */
+const SHORTEST_UNKNOWN_LEASE: Nanos = nanos(3_000);
+
+/** A lease outlasts a fault of this length, since clients renew after a third of it. Any other lock may end with its connection. */
+const longestHarmless = ({ run: { lock } }: Facts): Nanos =>
+  lock.lease === undefined ? -1 : Math.min(lock.lease, SHORTEST_UNKNOWN_LEASE) / 3;
+
+const canEndLock = (fault: FaultSpan, from: Nanos, to: Nanos, facts: Facts): boolean => {
   const { killsContender, cancels, cutsReplication } = effectsOf(fault.kind);
   if (killsContender || cancels || cutsReplication) return false;
-  return lock.lease === undefined || longestOf([fault], from, to) > lock.lease / 3;
+  return longestOf([fault], from, to) > longestHarmless(facts);
 };
 
 /** The faults that can have ended the lock of one of these contenders between `from` and `to`. An old primary may grant long after its fault. */
@@ -33,6 +40,14 @@ export const disturbancesOf = (contenders: readonly string[], from: Nanos, to: N
   );
 };
 
+/** The only server was down for a small part of the lease, and had the holder's key afterwards. */
+const hasSurvivedRestart = ({ grant }: Hold, { kind, injectAt, healAt, healedAt }: FaultSpan, facts: Facts): boolean => {
+  const [node, ...others] = facts.run.servers.nodes;
+  const isShortRestart = effectsOf(kind).losesKeys && healedAt - injectAt <= longestHarmless(facts);
+  if (!grant || grant.okAt > injectAt || node === undefined || others.length > 0 || !isShortRestart) return false;
+  return facts.observations.some((look) => look.key === grant.key && look.from > healAt && hasKey(look, node, grant.token));
+};
+
 /** The faults that can have ended the lock of the holder that was granted it first. */
 export const disturbancesBefore = ({ class: name, overlap }: OverlapFinding, facts: Facts): FaultSpan[] => {
   const { inside, entering, earlier, crowd } = overlap;
@@ -40,7 +55,9 @@ export const disturbancesBefore = ({ class: name, overlap }: OverlapFinding, fac
   // Unless the servers show both grants, a contender that was already waiting may have been granted the lock first.
   const isOrderKnown = facts.run.lock.evidence === 'grants' && inside.grant && entering.grant;
   const first = isOrderKnown ? [earlier] : attemptedAt(entering) < inside.enterAt ? [...holders, entering] : holders;
-  const faults = first.flatMap((hold) => disturbancesOf([hold.contender], attemptedAt(hold), entering.enterAt, facts));
+  const faults = first.flatMap((hold) =>
+    disturbancesOf([hold.contender], attemptedAt(hold), entering.enterAt, facts).filter((fault) => !hasSurvivedRestart(hold, fault, facts)),
+  );
   // A slow link ends no connection. If it had ended the lease, the overlap would be an overrun.
   return [...new Set(faults)].filter(({ kind }) => name === 'overrun' || !effectsOf(kind).delaysLinks);
 };

@@ -110,13 +110,6 @@ export class Facts {
     );
   }
 
-  /** Whether a fault hit this contender or one of its links before this time. */
-  wasHit(contender: string, before: Nanos): boolean {
-    const concernsIt = (target: string): boolean =>
-      target === processOf(contender) || target.startsWith(`${processOf(contender)}>`) || target.startsWith('contenders>');
-    return this.faults.some(({ targets, injectAt }) => injectAt <= before && targets.some(concernsIt));
-  }
-
   /** A fault of servers that began or ended between `from` and `to`. In a handover, the old primary stops at a moment that no line records. */
   changeOfServers(from: Nanos, to: Nanos): FaultSpan | undefined {
     const isWithin = (at: Nanos): boolean => at >= from && at <= to;

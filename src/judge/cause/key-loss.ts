@@ -1,7 +1,9 @@
 /** Finds out why a node lost a holder's key during its lease. */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
+import { isRedis } from '../../history/quorum.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
 import { grantedOn, type Holder, hasKey } from './holder.ts';
@@ -16,6 +18,8 @@ export interface KeyLoss {
   readonly node: string;
   readonly how: 'restarted' | 'stepped' | 'reset' | 'replaced' | 'missed' | 'gone';
   readonly at: Nanos;
+  /** The key was gone after the restart, but a request may have removed it. */
+  readonly isPresumed?: boolean;
   /** How a key that is `gone` was removed, if the node was watched. */
   readonly removal?: Removal | undefined;
 }
@@ -23,7 +27,7 @@ export interface KeyLoss {
 /** Call it for a node that had the key once, and had lost it at `until`. */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
   const removal = removalsOf(earlier.hold, until, facts.evidence).find((one) => one.node === node);
-  if (removal?.by !== undefined) return { node, how: 'gone', at: removal.at, removal };
+  if (removal?.by !== undefined) return takeoverAfterStep(node, earlier, removal, facts) ?? { node, how: 'gone', at: removal.at, removal };
   const hadIt = lastSeen(node, earlier, until, facts);
   // The first event after the last observation of the key removed it.
   const [first] = facts.faults
@@ -31,10 +35,31 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
     .flatMap((fault) => removalEventsOf(fault).filter(({ from, to }) => from < until && to > hadIt))
     .map(({ how, reportedAt }) => ({ how, at: Math.max(reportedAt, hadIt) }))
     .toSorted((one, other) => one.at - other.at);
-  if (first) return { node, ...first };
+  if (first) return { node, ...first, isPresumed: first.how === 'restarted' && !hasRestartedWithout(node, earlier, hadIt, facts) };
   const replaced = replacedAt(node, hadIt, until, facts);
   if (replaced !== undefined) return { node, how: 'replaced', at: replaced };
   return { node, how: !removal && leaseEndOn(node, earlier, until) <= until ? 'missed' : 'gone', at: hadIt, removal };
+};
+
+/** No server expires a lease in the value. If a step of its clock has ended that lease, the next holder takes the key over. */
+const takeoverAfterStep = (node: string, { grant }: Holder, { by, at }: Removal, { run, faults }: Facts): KeyLoss | undefined => {
+  if (run.lock.hiddenLease === undefined || by === processOf(grant.contender)) return undefined;
+  const step = faults.find(
+    ({ kind, nodes, injectAt, healedAt }) =>
+      effectsOf(kind).movesNodeClock && nodes.includes(node) && injectAt < at && healedAt > grant.start,
+  );
+  return step && { node, how: 'stepped', at: Math.max(step.injectAt, grant.okAt) };
+};
+
+/** On Redis, the watch shows each request that removes a key. Elsewhere the node must have lacked the key before a contender reached it. */
+const hasRestartedWithout = (node: string, { grant }: Holder, hadIt: Nanos, { run, faults, observations, evidence }: Facts): boolean => {
+  if (isRedis(run.begin) || run.lock.mayEndWithConnection) return true;
+  const restartAt =
+    faults.find(({ kind, nodes, healAt }) => effectsOf(kind).losesKeys && nodes.includes(node) && healAt > hadIt)?.healAt ?? 0;
+  const empty = observations.find((look) => look.key === grant.key && look.from > restartAt && look.nodes[node] === null);
+  const hasAsked = (contender: string, until: Nanos): boolean =>
+    evidence?.exchanges(processOf(contender), restartAt, until).some((exchange) => exchange.node === node) === true;
+  return empty !== undefined && !run.begin.contenders.some((contender) => hasAsked(contender, empty.at));
 };
 
 /** The end of the lease on a node that an extension has missed; otherwise `Infinity`. */

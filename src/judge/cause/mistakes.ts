@@ -4,6 +4,7 @@ import type { Finding } from '../../model/verdict.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
 import { type Cause, type DiagnosedOverlap, hasHolders, isDiagnosed, reconnectionIn } from './cause.ts';
 import type { Facts } from './facts.ts';
+import { allFollowFreezes } from './frozen-holder.ts';
 
 const SPLIT_BRAIN: readonly string[] = ['mutual-exclusion:split-brain', 'ledger'];
 
@@ -30,6 +31,10 @@ export const mistakesBehind = (
   if (findings.some(({ breach }) => breach)) return mistakes;
   if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) return [...new Set([violationInWords(overlap), ...mistakes])];
   if (mistakes.length === 0) return mistakes;
+  if (allFollowFreezes(findings.filter(isDiagnosed), facts)) {
+    const others = findings.filter((finding) => finding.counts && !finding.ofOverlap && !isDiagnosed(finding)).map(violationInWords);
+    return mistakes.filter((name) => others.includes(name));
+  }
   if (hasExpiredVotes(overlap)) return [...new Set(['grant', ...mistakes])];
   const splitBrains = findings.filter(isDiagnosed).filter((finding) => finding.class === 'split-brain');
   const isLimit = splitBrains.length > 0 && splitBrains.every(({ cause }) => wasLostInRestart(cause, facts));

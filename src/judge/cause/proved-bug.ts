@@ -1,5 +1,6 @@
 /** Decides whether the history proves that a failure is a bug of the lock. docs/verdicts.md states the rule. */
 
+import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isLasting } from '../checkers/hold-findings.ts';
 import { type Cause, isDiagnosed, reconnectionIn } from './cause.ts';
@@ -21,11 +22,12 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
   return withoutFault === true || faults.every(({ injectLine }) => injectLine > Math.max(...lines) && lines.length > 0);
 };
 
-/** Whether the servers, a fault that is still on, or a dead contender's lock of unknown length can have kept the others out. */
-const mayBeHindered = (failures: readonly Finding[], { run: { servers, faults, lock } }: Facts): boolean => {
-  const hasUnknownEnd = lock.timeout === undefined && lock.hiddenLease === undefined && lock.evidence === 'unseen';
-  const mayBeOrphaned = hasUnknownEnd && !failures.some(({ check }) => check === 'residue');
-  return servers.tooFewSince !== undefined || faults.lasting.length > 0 || mayBeOrphaned;
+/** Whether a fault that was still on, or a dead contender's lock of unknown length, can have kept the others out. */
+const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run: { faults, lock } }: Facts): boolean => {
+  const end = Math.max(...lines);
+  if (faults.between(end, end).some(({ kind }) => !effectsOf(kind).killsContender)) return true;
+  const hasUnknownEnd = lock.evidence === 'unseen' && lock.timeout === undefined;
+  return hasUnknownEnd && faults.between(0, end).length > 0 && !failures.some(({ check }) => check === 'residue');
 };
 
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
@@ -38,7 +40,7 @@ const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts):
     case 'continuity':
       return true;
     case 'liveness':
-      return finding.withoutFault === true || (isLasting(finding) && !mayBeHindered(failures, facts));
+      return isLasting(finding) && !mayBeHindered(finding, failures, facts);
     // A lock may keep its key on purpose. The key is a bug only if it blocks the lock.
     case 'residue':
       return false;

@@ -1,6 +1,8 @@
 /** Each duty, with a history that breaks it and the nearest ones that do not. */
+
 import { describe, expect, it } from 'vitest';
 import { KEY } from '../../history/history-builder.fixture.ts';
+import type { Begin } from '../../model/event.ts';
 import { nanos } from '../../model/time.ts';
 import { breachesIn } from './breaches.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
@@ -153,6 +155,9 @@ describe('advice', () => {
 });
 
 describe('touch only your own', () => {
+  const WALL = Date.parse((new Talk().events[0] as Begin).startedAt);
+  const takenOver = (value: string, after: number) =>
+    new Talk().take('c2', { what: 'created', value, ttl: 3_600_000 }).wait(after).take('c1', OVERWRITTEN);
   const outstayed = () => new Talk().take('c1').wait(1_000).change(EXPIRED).take('c2').wait(100);
   const OVERWRITTEN = { what: 'overwritten', ttl: 1_000 } as const;
   judge([
@@ -164,6 +169,10 @@ describe('touch only your own', () => {
       'an acquire takes an old record over',
       () => new Talk().take('c2', { what: 'created' }).wait(1_100).take('c1', { what: 'overwritten' }),
     ],
+    ['an acquire takes over a record whose value has expired', () => takenOver(`owner ${WALL + 2_000}`, 2_100)],
+    ['an acquire takes over a record with an old heartbeat', () => takenOver(`owner ${WALL}`, 2_100)],
+    ['an acquire overwrites a lease in the value', () => takenOver(`owner ${WALL + 8_000}`, 2_100), 'release:foreign-overwrite'],
+    ['an acquire overwrites a key without a time in its value', () => takenOver('owner', 2_100), 'release:foreign-overwrite'],
     ['a waiter only counts itself', () => new Talk().take('c2').ask('c1').send('c1', 'INCR', '2', OVERWRITTEN).give('c2')],
   ]);
 });

@@ -1,8 +1,9 @@
 /** Touch only your own: no request deletes, overwrites or prolongs the entry of another holder. Taking over an expired record is no breach. */
 import { isRedis } from '../../history/quorum.ts';
+import { storedTimes } from '../../history/stored-times.ts';
 import type { BreachName } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import { millis, type Nanos, nanos } from '../../model/time.ts';
 import type { Change, Entry } from './entries.ts';
 import { type Evidence, LAG, lastWrite } from './evidence.ts';
 import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
@@ -27,6 +28,17 @@ const holdOn = (entry: Entry, at: Nanos, evidence: Evidence): HeldTurn | undefin
       return at < (turn.exited?.at ?? NEVER) && (latest === entry || latest?.created.request === entry.created.request);
     });
 
+/** The age from which a record may count as expired. If its value has a time, its time to live may be a mere clean-up. */
+const earliestEndOf = ({ key, node, owner }: Entry, write: Change, evidence: Evidence): Nanos => {
+  const { begin, lock } = evidence.run;
+  const fields = evidence.entriesOfKey(key, write.at - LAG, write.at + LAG).filter((other) => other.node === node && other.owner === owner);
+  const now = Date.parse(begin.startedAt) + millis(write.at);
+  const times = fields.flatMap((field) => storedTimes(lastWrite(field, write.at + LAG).value, now));
+  if (times.length === 0) return write.ttl === undefined || lock.hiddenLease !== undefined ? LAG : nanos(write.ttl) / 2;
+  const stored = Math.max(...times.map(({ ahead, isWholeSeconds }) => ahead - (isWholeSeconds ? 1_000 : 0)));
+  return Math.max(LAG, nanos(Math.min(stored, write.ttl ?? stored)) / 2);
+};
+
 /** A contender that acquires may find a record that has expired by the lock's own rule, which the servers do not know. */
 const mayTakeOver = (change: Change, entry: Entry, evidence: Evidence): boolean => {
   const sentAt = evidence.earliest(change);
@@ -37,7 +49,7 @@ const mayTakeOver = (change: Change, entry: Entry, evidence: Evidence): boolean 
   const movesClock = evidence
     .faultsOn(change.by ?? '', write.at, change.at)
     .some(({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock);
-  return movesClock || change.at - evidence.earliest(write) > (write.ttl === undefined ? LAG : nanos(write.ttl) / 2);
+  return movesClock || change.at - evidence.earliest(write) > earliestEndOf(entry, write, evidence);
 };
 
 const prolongs = (change: Change, entry: Entry, evidence: Evidence): boolean => {

@@ -6,14 +6,12 @@ import { type Nanos, nanos } from '../../model/time.ts';
 import type { Entry, Exchange } from './entries.ts';
 import { type Evidence, LAG } from './evidence.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
-import { patienceOf, type Stall } from './stalls.ts';
+import type { Stall } from './stalls.ts';
 import type { Turn } from './turns.ts';
 
 /** A waiter that is notified of a release takes the lock within this time, also on a busy machine. */
 const PROMPT: Nanos = nanos(1_500);
-/** Any other waiter may pause for this long beyond the patience, */
-const BACKOFF: Nanos = nanos(5_000);
-/** or for so many times its slowest handover without a fault. */
+/** Any waiter may take so many times as long as its slowest handover without a fault. */
 const SLOWDOWN = 3;
 
 /** A client has loaded a forgotten script again within this time. */
@@ -65,7 +63,7 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
     evidence.exchanges(process, from, stall.to).some(({ listens }) => listens) &&
     !evidence.hasLostConnection(process, from, stall.to) &&
     evidence.turns.every((turn) => turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to);
-  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? PROMPT : patienceOf(evidence) + BACKOFF);
+  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? PROMPT : evidence.run.lock.longestWait);
 };
 
 /** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can mend NOSCRIPT. */

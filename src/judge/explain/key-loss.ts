@@ -30,13 +30,20 @@ export const describeLostLock = ({ hold, grant, leaseEnd, at, without, promoted 
 /** One or two sentences for each kind of loss. */
 export const describeKeyLosses = (losses: readonly KeyLoss[], { grant: { contender } }: Holder, narrator: Narrator): string[] => {
   const lossesBy = (how: KeyLoss['how']): readonly KeyLoss[] => losses.filter((loss) => loss.how === how);
-  const [restarted, missed, gone] = [lossesBy('restarted'), lossesBy('missed'), lossesBy('gone')];
+  const [missed, gone] = [lossesBy('missed'), lossesBy('gone')];
+  const restarted = lossesBy('restarted').filter(({ isPresumed }) => !isPresumed);
+  const presumed = losses.filter(({ isPresumed }) => isPresumed);
   const unwatched = gone.filter(({ removal }) => !removal);
   const nodesOf = (some: readonly KeyLoss[]): string => narrator.nodes(some.map(({ node }) => node));
   const each = (nodes: readonly KeyLoss[]): string => (nodes.length === 1 ? '' : ' each');
   return [
     ...(restarted.length > 0
       ? [`${whenEach(restarted, 'went down', narrator)}, and${each(restarted)} came back without ${contender}'s key.`]
+      : []),
+    ...(presumed.length > 0
+      ? [
+          `${whenEach(presumed, 'went down', narrator)}. Afterwards ${contender}'s key was gone, and the history does not show what removed it.`,
+        ]
       : []),
     ...(['stepped', 'reset'] as const).flatMap((how) => {
       const moved = lossesBy(how);

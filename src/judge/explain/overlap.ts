@@ -5,7 +5,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
-import { millis, type Nanos } from '../../model/time.ts';
+import { millis } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isUngranted } from '../cause/breach.ts';
 import {
@@ -16,12 +16,12 @@ import {
   type Holders,
   hasHolders,
 } from '../cause/cause.ts';
-import { disturbancesBefore } from '../cause/disturbances.ts';
+import { attemptedAt, disturbancesBefore } from '../cause/disturbances.ts';
 import type { KeyTheft } from '../cause/facts.ts';
-import type { Holder } from '../cause/holder.ts';
 import { removalsOf } from '../cause/removals.ts';
 import type { UngrantedEntry } from '../cause/ungranted-entries.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
+import { connectionEndOf } from '../checkers/overlap/overlap-class.ts';
 import { describeFailover } from './failover.ts';
 import { describeDetention, describeGrant, describeLateGrant, describeMinority, got } from './holder.ts';
 import { describeKeyLosses, describeRemovals } from './key-loss.ts';
@@ -150,13 +150,13 @@ const describeServerFreeze = ({ earlier, serverFreeze }: CauseOfKind<'overrun'>,
 };
 
 const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): string[] => {
-  const { earlier, later, lostAt, holderPause } = cause;
+  const { earlier, later, holderPause } = cause;
   // The end of a lease is already known from the grant.
   const removals = removalsOf(earlier.hold, later.grant.okAt, narrator.facts.evidence).filter(
     ({ what }) => what !== 'expired' || !Number.isFinite(earlier.leaseEnd),
   );
   const ends = describeRemovals(removals, earlier.grant.contender, narrator);
-  return holderPause ? [describePause(cause, holderPause, narrator), ...ends] : [...ends, describeLongHold(earlier, lostAt, narrator)];
+  return holderPause ? [describePause(cause, holderPause, narrator), ...ends] : [...ends, describeLongHold(cause, narrator)];
 };
 
 const describeLateSignal = ({ earlier: { hold }, later }: CauseOfKind<'overrun'>, { at }: Narrator): string[] =>
@@ -170,20 +170,28 @@ const describePause = ({ earlier, lostAt }: CauseOfKind<'overrun'>, holderPause:
 };
 
 /** Explains an overrun without a pause. */
-const describeLongHold = ({ hold, grant }: Holder, lostAt: Nanos, { facts, time }: Narrator): string => {
+const describeLongHold = (
+  { earlier: { hold, grant }, later, lostAt, reconnection }: CauseOfKind<'overrun'>,
+  narrator: Narrator,
+): string => {
+  const { facts, time } = narrator;
   const { contender, firstLeaseEnd, start, extensions } = grant;
   const { hiddenLease, evidence } = facts.run.lock;
-  const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
-  if (hiddenLease !== undefined)
-    return `${contender} had asked for a lease of ${duration(millis(hiddenLease))}, the work took ${work}, and nothing renewed it.`;
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
-  if (!Number.isFinite(firstLeaseEnd)) return `${contender} stayed inside after its key had gone.`;
-  if (hold.end !== 'exit' || hold.lossReported || facts.wasHit(contender, lostAt))
-    return `${contender} stayed inside after its lease had ended.`;
+  const closedAt = reconnection ? undefined : connectionEndOf(grant, later.grant, facts.run);
+  if (closedAt !== undefined)
+    return `${contender}'s connection ended ${narrator.at(Math.min(closedAt, lostAt))}, and ${contender} stayed inside.`;
+  const lease = hiddenLease ?? firstLeaseEnd - start;
   const renewal = extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < lostAt);
-  return renewal
-    ? `Its work took ${work}, and nothing renewed the lease after ${time(renewal.sentAt)}.`
-    : `Its lease is ${duration(millis(firstLeaseEnd - start))}, the work took ${work}, and nothing renewed it.`;
+  // A lease in the value is only known to have ended once it is old enough.
+  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewal?.sentAt ?? start) < 0.9 * lease)
+    return `${contender} stayed inside after its key had gone.`;
+  if (hold.end !== 'exit' || hold.lossReported || facts.faultsAround(contender, start, lostAt).length > 0)
+    return `${contender} stayed inside after its lease had ended.`;
+  const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
+  if (renewal) return `Its work took ${work}, and nothing renewed the lease after ${time(renewal.sentAt)}.`;
+  const leaseInWords = hiddenLease === undefined ? 'Its lease is' : `${contender} had asked for a lease of`;
+  return `${leaseInWords} ${duration(millis(lease))}, the work took ${work}, and nothing renewed it.`;
 };
 
 const describeKeyTheft = ({ thief, extended, victim, nodes, at }: KeyTheft, narrator: Narrator): string =>
@@ -198,7 +206,7 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
       return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(overlap, narrator);
     case 'late-entry':
       return [
-        narrator.facts.wasHit(contender, overlap.entering.enterAt)
+        narrator.facts.faultsAround(contender, attemptedAt(overlap.earlier), enterAt).length > 0
           ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
           : `${contender} got the lock, and began its work after the lease had ended.`,
         `By then ${overlap.later.contender} rightly had the lock.`,

@@ -64,8 +64,8 @@ it('warns if the last server granted the lock, though no two holders met', async
 });
 
 it.each([
-  ['b and c went on without the lock of c1', crashed()],
-  ['and came back without the lock of c1', crashed().up('crash', 'a')],
+  ['b and c went on. Afterwards the lock was free', crashed()],
+  ['and came back. Afterwards the lock was free', crashed().up('crash', 'a')],
   ['or its lease ended without a renewal', crashed().wait(19_000)],
   ['Only a ran when c1 got the lock', new Run().down('alone', 'b', 'c').holds('c1').down('crash', 'a').up('alone', 'b', 'c')],
   ['The two grants came within', new Run().holds('c1')],

@@ -3,7 +3,7 @@
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Grant } from '../../history/holds.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { duration, list } from '../../model/phrases.ts';
+import { duration, list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from '../cause/facts.ts';
 import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
@@ -18,12 +18,11 @@ const downAt = (moment: Nanos, facts: Facts): string[] =>
 /** Why a holder that was not paused had lost its lock by `until`. */
 export const describeUnseenOverrun = ({ contender, okAt }: Grant, until: Nanos, facts: Facts): string => {
   const { session } = facts.run.begin;
-  const fault = facts.faults.findLast(({ injectAt, healedAt }) => injectAt < until && healedAt > okAt);
+  const fault = facts.faultsAround(contender, okAt, until).at(-1);
   if (session === undefined) return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
   const lease = `The lease of ${contender} ends within ${duration(session)}`;
-  return fault
-    ? `${lease}. Nothing renewed it after "${fault.words}", and ${contender} worked on.`
-    : `${lease}, the work took longer, and nothing renewed it.`;
+  if (fault) return `${lease}. It lost the lock after "${fault.words}", and worked on.`;
+  return `${lease}, and nothing renews it. ${contender} had worked for ${span(okAt, until)}.`;
 };
 
 /** Explains the later grant by a kill between the two. */
@@ -41,7 +40,7 @@ export const describeKill = (kill: FaultSpan, earlier: Grant, later: Grant, { fa
     ];
   if (session !== undefined && mayHaveExpired(later.okAt - earlier.okAt, session))
     return [`${wentDown}.`, `Either the lock of ${contender} was lost then, or its lease ended without a renewal. ${contender} worked on.`];
-  return [`${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`} without the lock of ${contender}.`];
+  return [`${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`}. Afterwards the lock was free.`];
 };
 
 /** The kills that tested a lock which then passed, as lists of nodes. */

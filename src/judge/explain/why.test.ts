@@ -298,6 +298,7 @@ describe('a holder past its lease', () => {
     [[100, 1_200], 'c1 was paused from 0.10 s to 1.20 s, and its lease ended meanwhile.'],
     [[100, 900], 'c1 was paused from 0.10 s to 0.90 s, and was still inside when its lease ended.'],
     [[100, 300], 'c1 stayed inside after its lease had ended.'],
+    [[950, 1_050], 'c1 stayed inside after its lease had ended.'],
     [undefined, 'c1 stayed inside after its lease had ended.'],
   ] as const)('that was paused %j', async (still, words) => {
     expect(await why(late(still))).toBe(

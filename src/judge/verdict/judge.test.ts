@@ -43,8 +43,11 @@ describe('mistakes of a custom lock', () => {
       .acquireAndEnter('c1', { nodes: ['redis-1'] })
       .refused('c3')
       .observed({ 'redis-1': 'c1' });
-    story.fault('stop', 'inject', { fault: 'stop-contender', targets: ['c1'], nodes: [] }).wait(1_100);
-    story.acquireAndEnter('c2', { nodes: ['redis-1'] }).observed({ 'redis-1': 'c2' });
+    story.fault('stop', 'inject', { fault: 'cut', targets: ['c1>redis-1'] }).wait(1_100);
+    story
+      .acquireAndEnter('c2', { nodes: ['redis-1'] })
+      .observed({ 'redis-1': 'c2' })
+      .wait(1_100);
     const [begin, ...events] = story.read('c1', '').exitAndRelease('c1').exitAndRelease('c2').finish();
     return (await checkHistory(bytesOf([{ ...begin, reference: { lock: 'single', expectation: reference } } as HistoryEvent, ...events])))
       .mistakes;

@@ -40,6 +40,9 @@ const UNSEEN_ATTEMPT: Millis = 500;
 /** All contenders warm up by acquiring the same lock, one after the other. */
 const WARM_UP_LIMIT: Millis = 50_000;
 const WARM_UP_RETRY: Millis = 100;
+/** The preflight refuses a lock that keeps a released key for longer. */
+const COOLDOWN_LIMIT: Millis = 5_000;
+const COOLDOWN_INTERVAL: Millis = 20;
 
 interface ContenderContext {
   readonly name: string;
@@ -88,7 +91,13 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
     const endpoint = links.get(server.name);
     return endpoint ? [{ ...server, endpoint }] : [];
   });
-  const lookupOptions = { quorum, leaseStep: clients.leaseStep, sessions: clients.sessions ?? false, clock };
+  const lookupOptions = {
+    quorum,
+    leaseStep: clients.leaseStep,
+    sessions: clients.sessions ?? false,
+    ignoresTtl: traits?.leaseInValue === true,
+    clock,
+  };
   const lookup = open(new KeyLookup(shown, { ...lookupOptions, limit: LOOKUP_LIMIT }));
   const linkedLookup = open(new KeyLookup(linkedServers, { ...lookupOptions, limit: clients.answerLimit }));
   const isFirst = contender.incarnation === 1;
@@ -110,6 +119,7 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
   const askers = askersOf(contender.workload, contender.name);
   const driver = open(await (traits && isFirst ? startWarm(start, askers, warmUp, mayBeStarting) : start()));
   const key = isSeen ? traits?.key : undefined;
+  if (key !== undefined && isFirst && warmUp === acquireOnce && !traits?.staysWhenFree) await awaitFreedKey(lookup, key, clock);
   const answering = isSeen || !traits ? [] : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
     driver,
@@ -188,6 +198,16 @@ const startWarm = async (
       if (mayBeStarting()) await pause(WARM_UP_RETRY);
       else if (!(error instanceof EndedError && error.wasAcquiring)) throw error;
     }
+  }
+};
+
+/** A lock may keep its key for a while after a release. The key of a warm-up must not refuse the first attempt of the story. */
+const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Promise<void> => {
+  const heldTokens = async (): Promise<string[]> => (await lookup.find(key)).held.map(({ token }) => token);
+  let left = await heldTokens();
+  for (const end = clock.now() + nanos(COOLDOWN_LIMIT); left.length > 0 && clock.now() < end; ) {
+    await pause(COOLDOWN_INTERVAL);
+    left = (await heldTokens()).filter((token) => left.includes(token));
   }
 };
 

@@ -50,6 +50,8 @@ export interface KeyLookupOptions {
   readonly leaseStep: Millis;
   /** Keys last as long as a session, whose end no server reports. */
   readonly sessions: boolean;
+  /** The lease is in the value, and a time to live only cleans up. */
+  readonly ignoresTtl?: boolean;
   readonly clock: Clock;
 }
 
@@ -67,7 +69,7 @@ export class KeyLookup implements AsyncDisposable {
   }
 
   async find(key: string): Promise<LookupResult> {
-    const { clock, quorum, leaseStep, sessions } = this.#options;
+    const { clock, quorum, leaseStep, sessions, ignoresTtl } = this.#options;
     const from = clock.now();
     const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'follows');
     const values = new Set(nodes.flatMap(({ state }) => (hasValue(state) ? [state.value] : [])));
@@ -75,7 +77,7 @@ export class KeyLookup implements AsyncDisposable {
       const copies = nodes.flatMap(({ state }) => (hasValue(state) && state.value === token ? [state] : []));
       const leases = copies.flatMap(({ pttl }) => {
         if (pttl === undefined) return sessions ? [Number.POSITIVE_INFINITY] : [];
-        return [pttl === FOR_EVER ? Number.POSITIVE_INFINITY : pttl];
+        return [pttl === FOR_EVER || ignoresTtl ? Number.POSITIVE_INFINITY : pttl];
       });
       // The lock is held for as long as a quorum of servers has the key.
       const left = nanos(leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0);

@@ -1,5 +1,6 @@
 /** Adapts a story to a custom lock: to its lease, its traits, and what a program can be made to do. */
 
+import { BACKOFF } from '../../history/lock-model.ts';
 import { type CustomLock, hasHiddenLease, hasLease, isSelfDriven, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { holds } from '../../model/expectation.ts';
@@ -49,6 +50,7 @@ export const forCustomLock = (original: Story, customLock: CustomLock, requested
     withRefusals,
     withoutLandingLimits,
     withoutKeyChecks,
+    withTimeToBackOff,
     withTimeToGetReady,
     (story, { traits }) => withTurns(story, traits.serverNames ?? []),
     expectedToHold,
@@ -216,6 +218,15 @@ const withoutLandingLimits: Adapter = (story, target) =>
 /** The key of such a lock may be there after a restart, even in a run that has tested the lock. */
 const withoutKeyChecks: Adapter = (story, target) =>
   waitsUntilDurable(target) || target.traits.staysWhenFree ? mapSteps(story, ({ losesKey: _, ...step }) => step) : story;
+
+/** A waiter that backs off makes its next attempt within this time. */
+const NEXT_ATTEMPT: Millis = BACKOFF + 1_000;
+
+const withTimeToBackOff: Adapter = (story) => {
+  const { recovery, expect } = story;
+  if (expect.kind === 'unavailable' || hasTrials(story) || recovery.within >= NEXT_ATTEMPT) return story;
+  return { ...story, recovery: { ...recovery, within: NEXT_ATTEMPT } };
+};
 
 /** A server of an unknown kind counts as restarted when it answers a probe, and may serve its clients only later. */
 const withTimeToGetReady: Adapter = (story, { on }) => {

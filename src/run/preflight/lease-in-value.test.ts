@@ -17,6 +17,11 @@ it.each([
   ['no value', undefined, undefined],
 ])('reads %s', (_, value, lease) => expect(leaseInValue(value, NOW)).toEqual(lease));
 
+it('takes the lease from the value only if the time to live is much longer', () => {
+  expect(leaseInValue('1798300729.08', NOW, 3_600_000)).toEqual({ leaseInValue: true });
+  expect(leaseInValue('1798300729.08', NOW, 8_000)).toBeUndefined();
+});
+
 it('finds a waiter that reads the value, but not by its release', () => {
   const request = (at: number, shape: string) => ({ type: 'request', by: 'c2', topic: 'lock', at, shape }) as HistoryEvent;
   const enter = { type: 'enter', writer: 'c2', at: 3 } as HistoryEvent;

@@ -30,6 +30,7 @@ import {
   RELEASE_LIMIT,
   releasedBeforeEnter,
   releasedKeys,
+  timeLeft,
   valueIn,
 } from './observed-keys.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
@@ -249,11 +250,12 @@ const inspectSecondHold = async (
   const value = valueIn(heldAgain, key);
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
-  const inValue = can(on, 'redis') && hasOneHolder(contract) && !expires(heldAgain, key) ? leaseInValue(value, bed.wall) : undefined;
+  const inValue = can(on, 'redis') && hasOneHolder(contract) ? leaseInValue(value, bed.wall, timeLeft(heldAgain, key)) : undefined;
   const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
-  // No run will observe the lease of a key with several holders, so its renewal must show here.
-  const renews = !session && !hasOneHolder(contract) && (await isRenewed(bed, key, lease));
-  if (!session && !hasOneHolder(contract) && !renews) await holdAnew(bed, name, reported.word);
+  // No run will observe a lease in the value, or that of a key with several holders, so its renewal must show here.
+  const isHidden = !session && (inValue !== undefined || !hasOneHolder(contract));
+  const renews = isHidden && (await isRenewed(bed, key, inValue ?? lease));
+  if (isHidden && !renews) await holdAnew(bed, name, reported.word);
   const patience = can(on, 'queues') ? QUEUE_PATIENCE : 0;
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
   const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience, contract, say };

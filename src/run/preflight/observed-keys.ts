@@ -15,7 +15,7 @@ const KEY_INTERVAL: Millis = 20;
 
 export const valueIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.value;
 
-const timeLeft = (keys: Keys, key: string): Millis => {
+export const timeLeft = (keys: Keys, key: string): Millis => {
   const { pttl = FOR_EVER } = keys.get(key)?.[0] ?? {};
   return pttl === FOR_EVER ? Number.POSITIVE_INFINITY : pttl;
 };
@@ -137,19 +137,20 @@ export const leaseOfSession = async (
 /** Some libraries renew only after 80% of the lease. */
 const LATEST_RENEWAL = 0.9;
 
-/** Whether the holder prolongs the key before its lease is nearly over. */
+/** Whether the holder prolongs the key, or rewrites a lease in its value, before its lease is nearly over. */
 export const isRenewed = async (
   bed: PreflightBed,
   key: string,
-  { ownTtl = PREFLIGHT_TTL }: Pick<LockTraits, 'ownTtl'>,
+  { ownTtl = PREFLIGHT_TTL, leaseInValue }: Pick<LockTraits, 'ownTtl' | 'leaseInValue'>,
 ): Promise<boolean> => {
   if (ownTtl === null) return false;
   const end = bed.now + nanos(Math.min(RENEWAL_LIMIT, LATEST_RENEWAL * ownTtl));
-  for (let before = timeLeft(await bed.servers.keys(), key); bed.now < end; ) {
+  for (let before = await bed.servers.keys(); bed.now < end; ) {
     await bed.rest(Math.min(RENEWAL_INTERVAL, ownTtl / 20), 'its holder to renew its lease');
-    const left = timeLeft(await bed.servers.keys(), key);
-    if (left > before) return Number.isFinite(left);
-    before = left;
+    const now = await bed.servers.keys();
+    if (leaseInValue && valueIn(now, key) !== valueIn(before, key)) return now.has(key);
+    if (timeLeft(now, key) > timeLeft(before, key)) return Number.isFinite(timeLeft(now, key));
+    before = now;
   }
   return false;
 };

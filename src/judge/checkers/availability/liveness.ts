@@ -1,5 +1,6 @@
 /** Liveness: the lock recovers from the faults, has no standstill, and answers every attempt. */
 
+import { BACKOFF } from '../../../history/lock-model.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -38,6 +39,7 @@ export class Liveness implements Checker {
   /** Lines of the steps that were missed since the last grant. A failed recovery explains them. */
   #missedSteps: number[] = [];
   readonly #deaths: EventOf<'death'>[] = [];
+  #enteredAt: Nanos = 0;
   /** The time of the last grant or confirmed extension. */
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
   #recovery: 'in time' | 'failed' | 'not seen' = 'in time';
@@ -60,6 +62,9 @@ export class Liveness implements Checker {
       this.#times.on,
       this.#lostPermits.on,
       {
+        opened: ({ enterAt }) => {
+          this.#enteredAt = enterAt;
+        },
         closed: (hold) => this.#inUse.closed(hold),
         granted: ({ okAt }) => {
           this.#workedAt = okAt;
@@ -109,7 +114,7 @@ export class Liveness implements Checker {
       contenders: [],
       lines: [...this.#missedSteps, line],
       counts: why === undefined,
-      lasts: seen === 0,
+      lasts: within >= BACKOFF && at - this.#enteredAt > this.#run.lock.longestWait,
       ...(why !== undefined && { why }),
     });
     if (why !== undefined && why === this.#blockingKeys.excuseAt(at)) this.#excused = finding;

@@ -28,6 +28,11 @@ describe('a standstill', () => {
     ]);
   });
 
+  it('is none while a waiter may back off: for a lease and 5 s', () => {
+    const waits = (seconds: number) => check(asks(new HistoryBuilder().turn('c1'), seconds, 'c2').turn('c2')).verdict;
+    expect([waits(6), waits(8)]).toEqual(['pass', 'fail']);
+  });
+
   it('does not say that every lease had ended where somebody had left a key', () => {
     const story = asks(new HistoryBuilder().turn('c1'), 8, 'c2');
     const finding = { check: 'residue', text: '', key: KEY, contenders: [], lines: [], counts: true } as const;
@@ -63,25 +68,25 @@ describe('a standstill', () => {
     const cut = () => asks(new HistoryBuilder().turn('c1').fault('cut', 'inject', { nodes: ['redis-1', 'redis-2'] }), 8, 'c2');
     expect(check(cut()).verdict).toBe('pass');
     expect(check(asks(cut().fault('cut', 'healed'), 2, 'c2').turn('c2')).verdict).toBe('pass');
-    expect(check(asks(cut().fault('cut', 'healed'), 5, 'c2').turn('c2')).values).toMatchObject({ standstills: 1 });
+    expect(check(asks(cut().fault('cut', 'healed'), 8, 'c2').turn('c2')).values).toMatchObject({ standstills: 1 });
   });
 
   it('is none where a new leader of servers that decide together has given the lease of a dead holder its whole time again', () => {
     const two = (topology: string): HistoryBuilder => {
       const story = new HistoryBuilder({ topology }).acquireAndEnter('c1').kill('c1').death('c1').wait(800);
       const elected = promoted(story.fault('kill', 'inject', { nodes: ['redis-1'] }), 'redis-2').wait(2_500);
-      return asks(promoted(elected, 'redis-3'), 5, 'c2').turn('c2');
+      return asks(promoted(elected, 'redis-3'), 8, 'c2').turn('c2');
     };
     expect(check(two('etcd'), 'etcd').verdict).toBe('pass');
     expect(check(two('independent')).values).toMatchObject({ standstills: 1 });
-    expect(check(asks(two('etcd'), 9, 'c3').turn('c3'), 'etcd').values).toMatchObject({ standstills: 1 });
+    expect(check(asks(two('etcd'), 12, 'c3').turn('c3'), 'etcd').values).toMatchObject({ standstills: 1 });
   });
 
   it('is none on Sentinel before a replica was promoted, and one if the lock stops after that', () => {
     const killed = () => asks(new HistoryBuilder().turn('c1').fault('kill', 'inject'), 8, 'c2');
     expect(check(killed(), 'sentinel').verdict).toBe('pass');
-    expect(check(asks(promoted(killed(), 'redis-2'), 5, 'c2'), 'sentinel').verdict).toBe('fail');
-    expect(check(asks(promoted(killed(), 'redis-1'), 5, 'c2'), 'sentinel').verdict).toBe('pass');
+    expect(check(asks(promoted(killed(), 'redis-2'), 8, 'c2'), 'sentinel').verdict).toBe('fail');
+    expect(check(asks(promoted(killed(), 'redis-1'), 8, 'c2'), 'sentinel').verdict).toBe('pass');
   });
 
   it('is none while a lease runs, a dead one may have left its key, or somebody is inside', () => {

@@ -1,6 +1,6 @@
 /** Finds standstills: times in which contenders kept asking for a free lock, enough servers were running, and nothing was granted. */
 
-import { type PendingAcquire, patienceFor } from '../../../history/pending-acquires.ts';
+import type { PendingAcquire } from '../../../history/pending-acquires.ts';
 import { RecentMap } from '../../../history/recent-map.ts';
 import { missedRecovery } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -77,7 +77,8 @@ export class Standstills {
     this.#run = run;
     this.#silent = silent;
     this.#blockingKeys = blockingKeys;
-    this.#limit = patienceFor(run.begin.ttl);
+    // Without a lease, nothing shows when a released lock is free.
+    this.#limit = run.lock.lease === undefined ? Number.POSITIVE_INFINITY : run.lock.longestWait;
     this.#deadWaiters = new DeadWaiters(run);
     this.#unusedPrimary = new UnusedPrimary(run);
     this.on = inOrder(this.#unusedPrimary.on, {

@@ -110,7 +110,7 @@ export class MutualExclusion implements Checker {
     const to = Math.max(from, Math.min(inside.certainAt, entering.certainAt));
     const holds = [earlier, later] as const;
     const unfinished = this.#unfinished(holds);
-    const excuse = this.#clockMovedDuring(holds, from) ? "the host's wall clock moved before it" : this.#excuseOf(kind, holds, to - from);
+    const excuse = this.#clockMovedDuring(holds, from) ? "the host's wall clock moved before it" : this.#excuseOf(kind, holds);
     this.#counts[kind] += 1;
     if (excuse === undefined) {
       this.#counted += 1;
@@ -172,7 +172,7 @@ export class MutualExclusion implements Checker {
   }
 
   /** Why an overlap does not count; undefined if it counts. */
-  #excuseOf(kind: OverlapKind, holds: readonly [Hold, Hold], length: Nanos): string | undefined {
+  #excuseOf(kind: OverlapKind, holds: readonly [Hold, Hold]): string | undefined {
     const unfinished = this.#unfinished(holds);
     switch (kind) {
       case 'indeterminate':
@@ -185,7 +185,7 @@ export class MutualExclusion implements Checker {
       case 'undetermined':
         return 'the history does not show exactly when the lock was granted, or when its lease ended';
       case 'overrun':
-        return this.#overrunExpected ? undefined : this.#overrunExcuses.of(...holds, length);
+        return this.#overrunExpected ? undefined : this.#overrunExcuses.of(...holds);
       default:
         return undefined;
     }

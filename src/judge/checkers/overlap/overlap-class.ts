@@ -5,6 +5,7 @@ import { grantingNodes } from '../../../history/grant.ts';
 import { decisionOf, type Grant, type GrantDecision, type Hold, type LeaseExtension, leaseEndWith } from '../../../history/holds.ts';
 import type { Evidence } from '../../../history/lock-model.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { TAP } from '../../../model/conversation.ts';
 import type { OverlapClass } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
@@ -15,6 +16,9 @@ import { classOfService } from './service-overlaps.ts';
 
 /** Two observations of one key may give expiry times that differ by this much. */
 const EXPIRY_TOLERANCE: Nanos = nanos(50);
+
+/** The tap may learn this much later than the server that a connection has ended. */
+const CLOSE_DELAY: Nanos = nanos(250);
 
 /** Sorts two holds by their `ok` lines, or by their `enter` lines if there are none. */
 export const inGrantOrder = (one: Hold, other: Hold, freePeriods: FreePeriods): readonly [Hold, Hold] => {
@@ -91,12 +95,15 @@ const classAsDecided = (decided: readonly [Decided, Decided], { extensions, ende
 /** When a lock without a ttl ended by right, before the later grant. `Infinity` if it did not: then the lock failed. */
 const endWithoutLease = (earlier: Grant, later: Grant, run: RunState): Nanos => {
   const { hiddenLease = Number.POSITIVE_INFINITY, session } = run.lock;
+  const closedAt = connectionEndOf(earlier, later, run);
+  if (closedAt !== undefined) return Math.min(closedAt, later.okAt);
   // If a fault came before the first observation, the grant of a session is the last sight of its key.
   const isSessionGrant = earlier.keySeenAt === undefined && session !== undefined && grantingNodes(earlier).length > 0;
   const seenAt = isSessionGrant ? earlier.okAt : earlier.keySeenAt;
   if (seenAt === undefined) return Number.POSITIVE_INFINITY;
   // The program counts its lease from its own clock, a moment before the grant is observed.
-  if (earlier.start + 0.9 * hiddenLease <= later.okAt) return Math.min(earlier.start + hiddenLease, later.okAt);
+  const leasedAt = earlier.extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < later.okAt)?.sentAt ?? earlier.start;
+  if (leasedAt + 0.9 * hiddenLease <= later.okAt) return Math.min(leasedAt + hiddenLease, later.okAt);
   if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) return Number.POSITIVE_INFINITY;
   const hasEnded =
     earlier.isSessionKey || isSessionGrant ? hasSessionEnded(earlier, later, seenAt, run) : hasConnectionEnded(earlier, later, run);
@@ -105,6 +112,13 @@ const endWithoutLease = (earlier: Grant, later: Grant, run: RunState): Nanos => 
 
 const isHolderHit = ({ contender, invokeLine }: Grant, later: Grant, { faults, servers }: RunState): boolean =>
   faults.hit([contender, ...linksOf(contender, servers.nodes)], invokeLine, later.okLine);
+
+/** When a fault closed a connection of the earlier holder, if its lock may have ended with it. */
+export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Nanos | undefined => {
+  if (!run.lock.mayEndWithConnection || earlier.thefts.length > 0 || !isHolderHit(earlier, later, run)) return undefined;
+  const until = later.okAt + CLOSE_DELAY + run.pauses.longest(TAP, earlier.start, later.okAt + CLOSE_DELAY);
+  return run.closedConnections.firstOf(earlier.contender, earlier.start, until);
+};
 
 const hasConnectionEnded = (earlier: Grant, later: Grant, run: RunState): boolean =>
   earlier.keyGoneAt !== undefined && isHolderHit(earlier, later, run);

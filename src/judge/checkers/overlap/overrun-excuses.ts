@@ -59,14 +59,16 @@ export class OverrunExcuses {
     },
   };
 
-  /** Why the overrun of `earlier` does not count; undefined if it counts. `length`: how long the two overlapped. */
-  of(earlier: Hold, later: Hold, length: Nanos): string | undefined {
+  /** Why the overrun of `earlier` does not count; undefined if it counts. */
+  of(earlier: Hold, later: Hold): string | undefined {
     const overlong = this.#overlongFault(earlier, later.enterAt);
     if (overlong !== undefined) return overlong;
     if (this.#run.begin.witness) return excuseOfService(earlier, later, this.#run);
     // A fault that held the holder up is what the scenario tests. The class of a self-driven program's overlap has ruled out its pauses.
     if (this.#run.lock.evidence === 'self-driven' || metFault(earlier, this.#run)) return undefined;
-    if (earlier.lossReported && length < OUTPUT_DELAY) return `${earlier.contender} had just said that it had lost the lock`;
+    // A hold ends when its holder reports the loss.
+    if (earlier.lossReported && earlier.certainAt - Math.max(earlier.enterAt, later.enterAt) < OUTPUT_DELAY)
+      return `${earlier.contender} had just said that it had lost the lock`;
     const overrun = this.#overrun(earlier, later);
     return this.#slowMachine(overrun) ?? this.#detention(overrun) ?? this.#unrecordedPause(overrun, earlier);
   }
