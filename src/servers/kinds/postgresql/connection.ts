@@ -9,6 +9,11 @@ import { PostgresClient, type Row } from './client.ts';
 
 const CALL_LIMIT: Millis = 2_000;
 
+const QUOTED_LENGTH = 60;
+
+/** A message is cut at its end, and must keep PostgreSQL's error. */
+const beginningOf = (sql: string): string => (sql.length > QUOTED_LENGTH ? `${sql.slice(0, QUOTED_LENGTH).replace(/\s+/g, ' ')}…` : sql);
+
 export class PostgresConnection implements Connection {
   readonly #name: string;
   readonly #client: PostgresClient;
@@ -29,7 +34,7 @@ export class PostgresConnection implements Connection {
 
   /** @throws InfrastructureError that names the server and the query, after 2 s at the latest */
   async call(text: string, ...values: readonly unknown[]): Promise<readonly Row[]> {
-    return namedWithin(CALL_LIMIT, `${this.#name} ${text}`, this.#client.query(text, values));
+    return namedWithin(CALL_LIMIT, `${this.#name} ${beginningOf(text)}`, this.#client.query(text, values));
   }
 
   /** The first column of the first row. */

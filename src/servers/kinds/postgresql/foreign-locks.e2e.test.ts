@@ -5,6 +5,8 @@ import type { Address } from '../../../model/topology.ts';
 import { withCluster } from '../../cluster.fixture.ts';
 import type { Cluster } from '../../cluster.ts';
 import { PostgresClient } from './client.ts';
+import { PostgresConnection } from './connection.ts';
+import { findForeignLocks } from './foreign-locks.ts';
 
 /** The tables of a user's service. Some columns have the same names as system columns. */
 const TABLES = `create table jobs (name text primary key, pid int, mode text, "locked by" text, version int, locked_until timestamptz, next_run timestamptz);
@@ -54,5 +56,44 @@ it('finds rows with an end, rows locked by a transaction, and advisory locks, an
     await one.query('begin; lock table other');
     expect(Object.keys(await foundOn(cluster))).toHaveLength(5);
     await one.query('commit');
+  });
+});
+
+it('finds a lock beside tables that cannot be read, on the primary and on the standby', async () => {
+  await withCluster('local', { topologies: ['postgresql'], apart: [] }, async (cluster) => {
+    const address = cluster.addresses.get('postgres-1') as Address;
+    await using one = new PostgresClient(address);
+    await using migration = new PostgresClient(address);
+    await one.query(`create unlogged table leader (name text, until timestamptz);
+create table secret (until timestamptz); revoke all on secret from postgres;
+create table odd (body json, until timestamptz); insert into odd values ('"\\u0000"', 'infinity');
+create table busy (until timestamptz);
+create table lease (name text primary key, until timestamptz); insert into lease values ('a', 'infinity');`);
+    const keysOn = (node: string) => cluster.node(node).server.keys?.();
+    const expected = ['row of lease (a) until'];
+    await expect.poll(() => keysOn('postgres-2'), { timeout: 20_000 }).toEqual(expected);
+
+    // Readers queue behind a migration that waits for its table.
+    await one.query('begin; select from busy');
+    const altered = migration.query('alter table busy add note text');
+    await expect.poll(() => one.query('select from pg_locks where not granted')).toHaveLength(1);
+    expect(await keysOn('postgres-1')).toEqual(expected);
+    await one.query('commit');
+    await altered;
+
+    // A migration locks or drops a table between our two queries.
+    await using ours = new PostgresConnection('postgres-1', address);
+    for (const change of ['begin; lock table busy', 'drop table busy; commit']) {
+      let changed: Promise<unknown> | undefined;
+      await migration.query('rollback');
+      const found = await findForeignLocks(async (text) => {
+        const rows = await ours.call(text);
+        changed ??= migration.query(change);
+        await changed;
+        return rows;
+      });
+      expect([...found.keys()]).toEqual(expected);
+    }
+    await expect(ours.call(`select ${'1, '.repeat(500)} 1 from gone`)).rejects.toThrow(/^.{0,100}relation "gone" does not exist$/);
   });
 });

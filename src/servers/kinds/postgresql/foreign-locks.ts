@@ -19,8 +19,8 @@ const ADVISORY_LOCKS = `select '${ADVISORY}' || case objsubid when 1 then (class
 from pg_locks join pg_stat_activity using (pid) where locktype = 'advisory' and granted and mode = 'ExclusiveLock'`;
 
 /**
- * All user tables with the columns of their primary or unique key, and their time columns with and without time zone. Tables that are locked as a
- * whole are left out, since reading them would block.
+ * All user tables with the columns of their primary or unique key, and their time columns with and without time zone. Tables that cannot be read
+ * are left out: a standby has no unlogged rows, and readers wait for a lock on a whole table, even for one that is not granted yet.
  */
 const TABLES = `select c.oid::regclass::text as name,
   array(select quote_ident(attname) from pg_attribute where attrelid = c.oid and attnum = any (
@@ -29,7 +29,8 @@ const TABLES = `select c.oid::regclass::text as name,
   array(select attname::text from pg_attribute where attrelid = c.oid and atttypid = 'timestamp'::regtype and not attisdropped) as local_times
 from pg_class c join pg_namespace n on n.oid = relnamespace
 where relkind = 'r' and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'
-and not exists (select from pg_locks where locktype = 'relation' and relation = c.oid and mode = 'AccessExclusiveLock' and granted)`;
+and (relpersistence = 'p' or not pg_is_in_recovery()) and has_table_privilege(c.oid, 'select') and has_schema_privilege(n.oid, 'usage')
+and not exists (select from pg_locks where locktype = 'relation' and relation = c.oid and mode = 'AccessExclusiveLock')`;
 
 interface Table {
   readonly name: string;
@@ -70,11 +71,32 @@ from ${name} as its_row where ${until} > clock_timestamp()${most}`;
   return [locked, ...times.map((time) => leased(time, '')), ...localTimes.map((time) => leased(time, here(time)))].join('\nunion all ');
 };
 
+/** Far below `deadlock_timeout`, so that PostgreSQL never cancels a user's migration because of our query. */
+const LOCK_TIMEOUT = "set local lock_timeout = '50ms';";
+
+/** PostgreSQL has refused the statement itself. The SQLSTATE classes 08 and 57 are about the connection and the server. */
+const isRefusal = (error: unknown): boolean => {
+  const { severity, code = '' } = ((error as Error).cause ?? {}) as { readonly severity?: string; readonly code?: string };
+  return severity !== undefined && !/^(08|57)/.test(code);
+};
+
+/** A table may have been dropped, changed or locked since it was listed, or have a value that JSON cannot hold. Halving finds it, and leaves it out. */
+const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly Row[]> => {
+  try {
+    return await ask(`${LOCK_TIMEOUT} select * from (${selects.join('\nunion all ')}) as its_lock (key, value, pttl)`);
+  } catch (error) {
+    if (!isRefusal(error) || (selects.length === 1 && selects[0] === ADVISORY_LOCKS)) throw error;
+    if (selects.length === 1) return [];
+    const half = Math.ceil(selects.length / 2);
+    return [...(await readAll(ask, selects.slice(0, half))), ...(await readAll(ask, selects.slice(half)))];
+  }
+};
+
 /** The locks that are held now. `key`: find only this one. */
 export const findForeignLocks = async (ask: Query, key?: string): Promise<ReadonlyMap<string, ForeignLock>> => {
   const isAdvisory = key?.startsWith(ADVISORY);
   const tables = isAdvisory ? [] : ((await ask(TABLES)) as readonly Row[] as readonly (Row & Table)[]);
   const wanted = tables.filter((table) => key === undefined || key.startsWith(keysBeginWith(table)));
-  const found = await ask([ADVISORY_LOCKS, ...wanted.map(rowsOf)].join('\nunion all '));
+  const found = await readAll(ask, [ADVISORY_LOCKS, ...wanted.map(rowsOf)]);
   return new Map(found.map((row) => [String(row['key']), { value: String(row['value']), pttl: Number(row['pttl']) }]));
 };
