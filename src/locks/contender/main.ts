@@ -12,6 +12,7 @@ import { randomFrom } from '../../model/random.ts';
 import { askersOf } from '../../model/scenario.ts';
 import { clockFrom, type Millis, nanos } from '../../model/time.ts';
 import { Ledger } from '../../servers/ledger.ts';
+import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import { EndedError } from '../custom/driver.ts';
 import { Asker } from './asker.ts';
@@ -176,7 +177,10 @@ const describe = async (file: string): Promise<void> => {
 };
 
 /** Ends this process with all that its program has left behind. */
-const killGroup = (): void => void process.kill(-process.pid, 'SIGKILL');
+const killGroup = (): void => {
+  endFamily({ group: process.pid });
+  process.kill(-process.pid, 'SIGKILL');
+};
 
 /** Reports that the custom lock's program has ended. The conductor starts a new incarnation, as a supervisor would. */
 const reportEnd = ({ message, wasAcquiring }: EndedError): Promise<void> => {
@@ -214,13 +218,17 @@ const thrown = (error: unknown): void => {
 /** Runs one incarnation. Then this process waits for another assignment, or ends. */
 const serve = async (assignment: Assignment): Promise<void> => {
   let hasDied = false;
+  const family = assignment.customLock && ownFamily();
   await runContender(assignment).catch((error: unknown) => {
     if (!(error instanceof EndedError)) throw error;
     hasDied = true;
     return reportEnd(error);
   });
   for (const asker of run.askers) asker[Symbol.dispose]();
-  if (assignment.mayStay && (await isClean(assignment))) return tell({ type: 'idle' });
+  if (assignment.mayStay && (await isClean(assignment))) {
+    if (family) endFamily(family); // its daemons
+    return tell({ type: 'idle' });
+  }
   process.exitCode = 0;
   if (hasDied || assignment.customLock?.source.kind === 'program') killGroup();
   process.disconnect();

@@ -15,6 +15,7 @@ import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../../mo
 import type { ClientAddresses, ClientSupport } from '../../servers/kind.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
+import { FAMILY_VARIABLE } from '../../servers/runtime/process-family.ts';
 import { AnsweringServer } from './answering-server.ts';
 import { type CustomLockOptions, ObservedCustomLock } from './custom-lock.ts';
 import { type AskerDriver, EndedError, type LockDriver } from './driver.ts';
@@ -247,6 +248,7 @@ const variablesOf = (
     LOCK_TTL_MS: String(ttl),
     CONTENDER: name,
     REDLOCK_CHAOS_EVENTS: workLog,
+    [FAMILY_VARIABLE]: process.env[FAMILY_VARIABLE] ?? '',
     ...(permits && { LOCK_PERMITS: String(permits) }),
     ...(oncePer && { LOCK_PERIOD_MS: String(oncePer.length), TIMER_OFFSET_MS: String(timer) }),
     ...(shared && { LOCK_SHARED: '1' }),

@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { pause } from '../../model/deadline.ts';
 import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
+import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { EndedError } from './driver.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
@@ -34,7 +35,6 @@ export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
   readonly #output: number;
   readonly #child: ChildProcess;
-  #load: ChildProcess | undefined;
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
 
@@ -74,7 +74,6 @@ export class ServiceProcess implements AsyncDisposable {
     const { load, environment } = this.#options;
     if (load === undefined) return undefined;
     const child = spawn('/bin/sh', ['-c', load], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
-    this.#load = child;
     let printed = '';
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => {
@@ -85,10 +84,9 @@ export class ServiceProcess implements AsyncDisposable {
     return `--load ended with ${signal ?? `code ${code}`}${lastLine === undefined ? '' : `, and printed: ${lastLine}`}`;
   }
 
-  /** No SIGTERM: a graceful shutdown would cut holds short, and the test is over. Other processes end with the contender's group. */
+  /** No SIGTERM: a graceful shutdown would cut holds short, and the test is over. All that it has started ends too, as in a container. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#load?.kill('SIGKILL');
-    this.#child.kill('SIGKILL');
+    endFamily(ownFamily());
     await this.ended.catch(() => {});
     closeSync(this.#output);
   }

@@ -8,6 +8,7 @@ import { InfrastructureError } from '../../model/errors.ts';
 import { markFor } from '../../servers/runtime/owner.ts';
 import { programOf } from '../../servers/runtime/package-root.ts';
 import { controlsFileVariable } from '../../servers/runtime/preload.ts';
+import { endFamily, FAMILY_VARIABLE, type Family, newMark, signalAll, stopFamily } from '../../servers/runtime/process-family.ts';
 import type { TestbedPool } from './testbed-pool.ts';
 
 export interface ContenderProcessOptions {
@@ -35,6 +36,8 @@ type ContenderReply = Extract<FromContender, { readonly id: number }>;
 
 /** Shared by all contenders, since a late reply may reach the next contender of the same process. */
 let lastRequestId = 0;
+/** A process keeps the mark of its family while it waits in the pool. */
+const marks = new WeakMap<ChildProcess, string>();
 
 export class ContenderProcess {
   readonly name: string;
@@ -50,6 +53,10 @@ export class ContenderProcess {
   #notReady = (_: Error): void => {};
   #becomeIdle = (): void => {};
   #alive = true;
+  /** It has got a custom lock, which may start processes outside its group. */
+  #hasFamily = false;
+  /** Those processes, while a fault has stopped them. */
+  #stoppedStrays: readonly number[] = [];
   /** We killed it: that is not a failure. */
   #killed = false;
   /** The number of its lines, from its `done` or `failed` message. */
@@ -71,6 +78,7 @@ export class ContenderProcess {
     this.#child.on('message', (message: FromContender) => this.#receive(message));
     this.#child.once('exit', () => {
       this.#alive = false;
+      if (this.#hasFamily && !this.#killed) endFamily({ mark: this.#family.mark });
     });
     this.ended = new Promise((resolve) => {
       this.#becomeIdle = resolve;
@@ -172,6 +180,7 @@ export class ContenderProcess {
 
   /** A message to a dead process is dropped: its death is recorded. The process may also have another run by now. */
   tell(message: ToContender): void {
+    if (message.type === 'assignment') this.#hasFamily = message.customLock !== undefined;
     if (this.#alive && this.#child.connected) this.#child.send(message, () => {});
   }
 
@@ -184,13 +193,20 @@ export class ContenderProcess {
     return Promise.race([reply, this.ended.then(() => undefined)]);
   }
 
-  /** Signals the whole process group. */
+  get #family(): Family {
+    return { mark: marks.get(this.#child), group: this.pid };
+  }
+
+  get stoppedStrays(): readonly number[] {
+    return this.#stoppedStrays;
+  }
+
+  /** Signals the whole process group, and all that its program has started. */
   signal(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGKILL'): void {
-    try {
-      if (this.#alive && this.pid !== undefined) process.kill(-this.pid, signal);
-    } catch {
-      // it has just ended by itself
-    }
+    if (!this.#alive || this.pid === undefined) return;
+    const strays = this.#hasFamily && signal !== 'SIGCONT' ? stopFamily(this.#family).filter((pid) => pid > 0) : this.#stoppedStrays;
+    signalAll([-this.pid, ...strays], signal);
+    this.#stoppedStrays = signal === 'SIGSTOP' ? strays : [];
   }
 
   /** Resolves when it has ended. Works on a stopped process too. */
@@ -237,15 +253,18 @@ const start = ({ project, log, environment, controls }: StartOptions): ChildProc
   const clockSteps = ['--import', pathToFileURL(programOf('src/locks/contender/clock-steps').file).href];
   const { PATH, NODE_PATH } = process.env;
   const output = openSync(log, 'a');
+  const mark = newMark();
   try {
     // A group of its own: a terminal's Ctrl-C is for the conductor, and a stop or kill is for the whole group.
-    return fork(file, [markFor(project)], {
+    const child = fork(file, [markFor(project)], {
       execArgv: controls === undefined ? [...options] : [...options, ...clockSteps],
       detached: true,
       stdio: ['ignore', output, output, 'ipc'],
       // Node reads NODE_PATH only at its start, and the user's module may need it.
-      env: { PATH, NODE_PATH, ...environment, ...(controls !== undefined && controlsFileVariable(controls)) },
+      env: { PATH, NODE_PATH, [FAMILY_VARIABLE]: mark, ...environment, ...(controls !== undefined && controlsFileVariable(controls)) },
     });
+    marks.set(child, mark);
+    return child;
   } finally {
     closeSync(output);
   }

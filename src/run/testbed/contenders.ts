@@ -202,8 +202,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   states(name: string): readonly string[] {
-    const group = this.#living(name)?.pid;
-    return group === undefined ? [] : processTable.statesOfGroup(group);
+    const member = this.#living(name);
+    if (member?.pid === undefined) return [];
+    const ofStrays = member.stoppedStrays.flatMap((pid) => processTable.stateOf(pid) ?? []).filter((state) => state !== 'Z');
+    return [...processTable.statesOfGroup(member.pid), ...ofStrays];
   }
 
   /** CPU time of all processes that the contender has started. */

@@ -5,6 +5,7 @@ import { connectEngine } from './docker/engine.ts';
 import { listRuns, removeProject } from './docker/leftovers.ts';
 import { removeFolder } from './local/leftovers.ts';
 import { type OwnerMark, ownerState, pidOf, readMark } from './owner.ts';
+import { endFamily, marksOf } from './process-family.ts';
 import { kill, processTable } from './process-table.ts';
 import type { Runtime } from './runtime.ts';
 import { listTempFolders } from './temp-folder.ts';
@@ -46,7 +47,7 @@ const contenders = (): Leftover[] =>
   [...processTable.commands()].flatMap(([pid, command]) => {
     const mark = markOfContender(command);
     const remove = async (): Promise<void> => {
-      kill(-pid); // the whole process group
+      endFamily({ group: pid });
       await until(
         GONE_LIMIT,
         `the contender with process id ${pid} ending`,
@@ -76,6 +77,8 @@ export const findLeftovers = async (mode: Runtime['mode']): Promise<Leftover[]> 
  */
 export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
   const dead = (await findLeftovers(mode)).filter(({ kept, owner }) => !kept && ownerState(owner) === 'dead');
+  // A run with a custom lock has a folder for as long as its programs may run, so its owner is among these.
+  for (const owner of new Set(dead.map(({ owner }) => owner))) endFamily({ mark: marksOf(owner) }, 0);
   const outcomes = await Promise.allSettled(dead.map(({ remove }) => remove()));
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
   return [...new Set(dead.map(({ project }) => project))];

@@ -6,6 +6,7 @@ import type { Millis } from '../../model/time.ts';
 const TICK: Millis = 10;
 
 export interface ProcStat {
+  readonly parent: number;
   /** The id of its process group. */
   readonly group: number;
   /** One letter: R running, S sleeping, T stopped, Z ended and not yet waited for, … */
@@ -34,7 +35,7 @@ export const procStat = (pid: number): ProcStat | undefined => {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = fieldsOf(stat);
-    return { group: Number(fields[2]), state: fields[0] ?? '', startedAt: fields[19] ?? '', cpu: cpuIn(stat) };
+    return { parent: Number(fields[1]), group: Number(fields[2]), state: fields[0] ?? '', startedAt: fields[19] ?? '', cpu: cpuIn(stat) };
   } catch {
     return undefined;
   }

@@ -5,6 +5,14 @@ import type { Millis } from '../../model/time.ts';
 import { everyPid, membersOf } from './group-members.ts';
 import { procStat } from './proc-stat.ts';
 
+interface Relations {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** In ticks since boot, or -1 where that is not known. */
+  readonly startedAt: number;
+}
+
 export interface ProcessTable {
   /** The start time, in letters and digits. With the pid it is unique since boot. Undefined if the process has ended. */
   startOf(pid: number): string | undefined;
@@ -14,6 +22,8 @@ export interface ProcessTable {
   statesOfGroup(group: number): string[];
   /** The CPU time of the group's processes without its leader. */
   cpuOfMembers(leader: number): Millis;
+  /** Of all processes. Slow. */
+  relations(): Relations[];
   /** Command lines, by pid. */
   commands(): ReadonlyMap<number, string>;
 }
@@ -34,6 +44,11 @@ export const fromProc: ProcessTable = {
   stateOf: (pid) => procStat(pid)?.state,
   statesOfGroup: (group) => [...membersOf([group]).values()].map(({ state }) => state).filter((state) => state !== 'Z'),
   cpuOfMembers: (leader) => [...membersOf([leader])].reduce((sum, [pid, { cpu }]) => (pid === leader ? sum : sum + cpu), 0),
+  relations: () =>
+    everyPid().flatMap((pid) => {
+      const stat = procStat(pid);
+      return stat ? [{ pid, parent: stat.parent, group: stat.group, startedAt: Number(stat.startedAt) }] : [];
+    }),
   commands: () => new Map(everyPid().map((pid) => [pid, commandOf(pid)])),
 };
 
@@ -74,6 +89,12 @@ export const fromPs: ProcessTable = {
       const [group, time = ''] = rest.split(/\s+/);
       return Number(group) === leader && Number(pid) !== leader ? sum + clockTime(time) : sum;
     }, 0),
+  relations: () =>
+    ps(['pid', 'ppid', 'pgid', 'comm'], '-ax').flatMap(([pid, rest]) => {
+      const [parent, group, program] = rest.split(/\s+/);
+      const isThisQuery = Number(parent) === process.pid && program === 'ps';
+      return isThisQuery ? [] : [{ pid: Number(pid), parent: Number(parent), group: Number(group), startedAt: -1 }];
+    }),
   commands: () => new Map(ps(['pid', 'command'], '-axww').map(([pid, command]) => [Number(pid), command])),
 };
 
