@@ -6,9 +6,13 @@ import type { Millis } from './time.ts';
 import { can, type Endpoint, type NodeRole, type TopologyKind } from './topology.ts';
 
 /** A program in any language, or a module that a contender loads. `service`: the program is tested as it is. */
-export type Source =
+export type Source = (
   | { readonly kind: 'program'; readonly command: readonly string[]; readonly service?: ServiceOptions }
-  | { readonly kind: 'module'; readonly file: string };
+  | { readonly kind: 'module'; readonly file: string }
+) & {
+  /** A shell command that prepares the servers of `--on` for it. */
+  readonly setup?: string;
+};
 
 /**
  * The lease that the preflight asks for. It is a whole number of seconds, because some servers count in seconds. And it is unusual: a lock with

@@ -25,7 +25,7 @@ export interface Cluster extends AsyncDisposable {
   /** Only if the servers have a primary or a leader that another can replace. */
   readonly succession?: Succession;
   /** Prepares the servers again after all have lost their data. Only if they need that. */
-  readonly setup?: Setup | undefined;
+  setup?: Setup | undefined;
   readonly ledger: Address;
   /** The address of each node, without proxies. For external servers it may contain credentials, so it must not be shown. */
   readonly addresses: ReadonlyMap<string, Endpoint>;

@@ -190,8 +190,14 @@ class StartedCluster implements Cluster {
     return new Map<string, Endpoint>([...ownAddresses, ...this.#plan.externalNodes.map(({ name, endpoint }) => [name, endpoint] as const)]);
   }
 
+  #setup: Cluster['setup'];
+
   get setup(): Cluster['setup'] {
-    return this.#ready.find(({ setup }) => setup)?.setup;
+    return this.#setup ?? this.#ready.find(({ setup }) => setup)?.setup;
+  }
+
+  set setup(setup: Cluster['setup']) {
+    this.#setup = setup;
   }
 
   get ledger(): Address {

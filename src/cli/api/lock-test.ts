@@ -13,6 +13,7 @@ export interface LockTestRequest extends ServiceOptions, ContractFlags {
   readonly on?: TopologyKind;
   readonly ttl?: Millis;
   readonly env?: Readonly<Record<string, string>>;
+  readonly setup?: string;
   readonly infra?: 'auto' | 'docker' | 'local';
   readonly accept?: Readonly<Record<string, string | undefined>>;
   readonly retries?: number;

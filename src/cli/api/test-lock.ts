@@ -18,6 +18,8 @@ interface LockOptions extends ServiceOptions, ContractFlags {
   readonly ttl?: Millis;
   /** Environment variables for the lock, besides those with the addresses of its servers. */
   readonly env?: Readonly<Record<string, string>>;
+  /** A shell command that prepares the servers of each run, such as a migration. */
+  readonly setup?: string;
   /** Where its servers run. Default: in Docker if an engine answers, else as processes of this machine. */
   readonly infra?: 'auto' | 'docker' | 'local';
 }
@@ -77,6 +79,7 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   leader: BOOLEAN,
   reentrant: BOOLEAN,
   env: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
+  setup: ['a shell command', (value) => typeof value === 'string'],
   infra: INFRA,
   load: ['a shell command', (value) => typeof value === 'string'],
   key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],

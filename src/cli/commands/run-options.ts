@@ -52,12 +52,17 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
       ),
     )
     .option('--on <servers>', ON, oneOf('--on', CUSTOM_LOCK_SERVERS))
-    .option('--env <name[=value]>', 'a variable to pass to your lock; may be repeated', variable)
+    .option(
+      '--env <name[=value]>',
+      'a variable to pass to your lock; may be repeated. {host}, {port}, {server}, {folder} and {listen} are filled in, also in its command and in NAME=@file',
+      variable,
+    )
+    .option('--setup <command>', "a shell command that prepares the servers of --on or --server, such as './app migrate'")
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated));
 
 export const addServiceOptions = (command: Command): Command =>
   command
-    .optionsGroup('A service, tested as it is ({listen} is a free port for each copy):')
+    .optionsGroup('A service, tested as it is ({listen}, {listen2}, … are free ports for each copy):')
     .option('--load <command>', "a shell command that makes a copy take its lock: 'curl -X POST http://127.0.0.1:{listen}/orders/7/ship'")
     .option('--key <pattern>', "the keys of its lock on Redis, such as 'order:*'; default: found in its requests")
     .option('--enter <what>', "its log message for a grant, as for check: 'BEGIN job {key}'; may be repeated", repeated)
@@ -81,9 +86,7 @@ const addOwnServerOptions = (run: Command): void => {
     description: 'Redis servers that are already running, also for built-in locks: redis://user:password@host:port/db, several with commas',
     parse: names,
   });
-  run
-    .option('--setup <command>', 'prepare the servers that --server has started, before the lock uses them')
-    .option('--yes', 'continue even if the servers of --own-redis hold other data, or those of --server are on other machines');
+  run.option('--yes', 'continue even if the servers of --own-redis hold other data, or those of --server are on other machines');
 };
 
 const addSelectionOptions = (run: Command, scenarioNames: ScenarioNames): Command =>

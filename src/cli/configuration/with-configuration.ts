@@ -40,7 +40,9 @@ export const withConfiguration = (
     delete remaining.server;
     delete remaining.yes;
   }
-  if (!remaining.server) delete remaining.setup;
+  // A setup belongs to the configured servers, or with --on to the configured lock.
+  const isOtherLock = typed.flags.lock || SERVER_OPTIONS.some((one) => typed.flags[one]);
+  if (flags.server ? !remaining.server : isOtherLock || flags.servers) delete remaining.setup;
   const hasLock = typed.command.length > 0 || typed.flags.lock !== undefined;
   return { flags: { ...remaining, ...typed.flags }, command: hasLock ? typed.command : command };
 };

@@ -57,8 +57,10 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
     });
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
-  if (isProgram) return [{ kind: 'program', command, ...(service && { service }) }];
-  return [...new Set(files.map((file) => resolve(file)))].map((file) => ({ kind: 'module', file }));
+  // The servers of `--server` run their setup themselves.
+  const setup = !option && flags.setup !== undefined && { setup: flags.setup };
+  if (isProgram) return [{ kind: 'program', command, ...(service && { service }), ...setup }];
+  return [...new Set(files.map((file) => resolve(file)))].map((file) => ({ kind: 'module', file, ...setup }));
 };
 
 /** A path, or a name on the PATH. */
@@ -81,7 +83,8 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
   const named = usersServersIn(flags, source);
-  if (anyServerOption(flags)) return loadOnOpaqueServer(source, flags, named, context);
+  using _ = startWatchdog();
+  if (anyServerOption(flags)) return await loadOnOpaqueServer(source, flags, named, context);
   const externalServers = externalServersOf(named).length;
   const possible = externalServers > 0 ? [externalTopology(externalServers)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possible, flags.on);
@@ -122,7 +125,6 @@ const loadOnOpaqueServer = async (
   const mode = await modeFor(infra, { say, signal, publishAddress, composeFile });
   const deployment = { mode, usersServers: await withImages(usersServers, say, signal), publishAddress };
   if (deployment.usersServers?.kind === 'compose') await describeStack(deployment.usersServers, source, say);
-  using _ = startWatchdog();
   const compose = readComposeFile(composeFile ?? composePath());
   const options = {
     compose,

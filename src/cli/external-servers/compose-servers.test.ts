@@ -23,10 +23,19 @@ it.each<[Partial<RunFlags>, string]>([
   expect(() => usersServersIn(withDefaults({ ...SERVERS, ...flags }))).toThrow(words);
 });
 
+it.each<Partial<RunFlags>>([{ infra: 'external', nodes: ['redis://127.0.0.1:1'] }, { server: ['127.0.0.1:1'] }, SERVERS])(
+  'runs no setup on %j, also no stored one',
+  (flags) => {
+    expect(() => usersServersIn(withDefaults(flags), { kind: 'program', command: ['app'], setup: 'init' })).toThrow('--setup prepares');
+  },
+);
+
 it('prefers typed servers to configured ones', () => {
   const merged = (typed: Partial<RunFlags>, flags: Partial<RunFlags>, repeated?: () => 'servers') =>
     withConfiguration({ flags: typed, command: [] }, { flags, command: [] }, repeated).flags;
   expect(merged(SERVERS, { server: ['db {port}'], setup: 'init', infra: 'local' })).toEqual(SERVERS);
+  expect(merged({ on: 'etcd' }, { server: ['db {port}'], setup: 'init' })).toEqual({ on: 'etcd' });
+  expect(merged({}, { on: 'postgresql', setup: 'init' })).toEqual({ on: 'postgresql', setup: 'init' });
   expect(merged({ on: 'single' }, SERVERS)).toEqual({ on: 'single' });
   expect(merged({}, SERVERS, () => 'servers')).toEqual(SERVERS);
 });

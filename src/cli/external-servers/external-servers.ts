@@ -31,9 +31,10 @@ type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock
 /** The servers that the user named, if any. @throws UsageError if they cannot be used, or an option is missing */
 export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
   const { infra, nodes, server, servers, yes, env = {}, lock = [], setup } = flags;
-  if (setup !== undefined && !server?.some(isServerCommand))
-    throw new UsageError('--setup prepares servers that a command starts, and there is no such command', {
-      hint: servers ? 'Make it a setup service of the compose file.' : "Add --server 'COMMAND', or leave out --setup.",
+  const startsServers = server ? server.some(isServerCommand) : source !== undefined && !servers && infra !== 'external';
+  if ((setup ?? source?.setup) !== undefined && !startsServers)
+    throw new UsageError('--setup prepares servers that a run starts for your own lock, and there are none', {
+      hint: servers ? 'Make it a setup service of the compose file.' : "Use it with --on or --server 'COMMAND', or leave it out.",
     });
   const [one, another] = SERVER_OPTIONS.filter((option) => flags[option]);
   if (one && another)

@@ -60,7 +60,7 @@ const isBlank = ([name, value]: readonly [string, string], on: string): boolean 
 /** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
 const optionsFor = (
   { name, customLock }: LockDefinition,
-  { env = {}, server = [], servers = [], setup, composeFile }: RunFlags,
+  { env = {}, server = [], servers = [], setup = customLock?.source.setup, composeFile }: RunFlags,
 ): string[] => {
   const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
   if (!customLock) return [...compose, '--lock', name];

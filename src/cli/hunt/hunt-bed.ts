@@ -28,7 +28,7 @@ export const addBedOptions = (command: Command): Command => {
     .optionsGroup('Your own servers (choose --server or --stack):')
     .option('--server <address or command>', 'a server of any kind, as for run', repeated);
   return addRenamedOption(command, 'servers', { value: '<compose file>', description: 'your compose file, as for run', parse: repeated })
-    .option('--setup <command>', 'prepare the servers that --server has started, as for run')
+    .option('--setup <command>', 'prepare the servers of --on or --server, as for run')
     .option('--yes', 'continue even if the servers of --server are on other machines')
     .optionsGroup('Where it runs, and output:')
     .option('--infra <where>', 'docker, local or auto', oneOf('--infra', INFRA_CHOICES))

@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { LockTraits } from '../../model/custom-lock.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { fillPlaceholders, templatesOf } from './placeholders.ts';
 
@@ -20,18 +19,17 @@ interface Servers {
   readonly on?: TopologyKind;
   readonly nodes?: Readonly<Record<string, string>>;
   readonly url?: string;
-  readonly traits?: LockTraits;
 }
 
 const filledIn = (environment: Record<string, string>, servers: Servers = {}) => {
-  const { on = 'single', nodes = { 'redis-1': 'redis://127.0.0.1:41234' }, url = Object.values(nodes)[0] ?? '', traits } = servers;
+  const { on = 'single', nodes = { 'redis-1': 'redis://127.0.0.1:41234' }, url = Object.values(nodes)[0] ?? '' } = servers;
   const copy = {
     ...templatesOf(environment, on === 'other'),
     values: { listen: '20001', listen2: '20002' },
     fileFolder: join(folder, 'c1'),
   };
   return fillPlaceholders(
-    { on, environment, copy, ...(traits && { traits }) },
+    { on, environment, copy },
     {
       servers: { nodes: Object.keys(nodes).map((name) => ({ name, address: { host: '', port: 0 } })) },
       addresses: { nodes: Object.values(nodes), url, sentinels: [], variables: {} },
@@ -46,7 +44,7 @@ it('fills in the link and the ports of a copy', () => {
 });
 
 it('leaves other braces alone', () => {
-  const text = '${host} #{host} %{port} {{port}} { port } {key} {hots} {constructor} {redis-2} {work} {} $&';
+  const text = '${host} #{host} %{port} {{port}} { port } {key} {hots} {constructor} {etcd-2} {work} {} $&';
   expect(filledIn({}).fill(text)).toBe(text);
 });
 
@@ -67,7 +65,7 @@ it("chooses none of the user's several servers for {server}", () => {
 });
 
 it('lets one server stand for all in a run that starts only one', () => {
-  const { fill } = filledIn({}, { on: 'etcd', nodes: { 'etcd-1': 'http://h:1' }, traits: {} as LockTraits });
+  const { fill } = filledIn({}, { on: 'etcd', nodes: { 'etcd-1': 'http://h:1' } });
   expect(fill('{etcd-1},{etcd-2},{etcd-3.port}')).toBe('h:1,h:1,1');
 });
 

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import type { CustomLockAssignment, Source, Templates } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN } from '../../model/service.ts';
-import type { LockServers } from '../../model/topology.ts';
+import type { LockServers, TopologyKind } from '../../model/topology.ts';
 import { writeClientFiles } from '../../servers/client-files.ts';
 import type { ClientAddresses } from '../../servers/kind.ts';
 
@@ -70,15 +70,13 @@ export const textsOf = (source: Source | undefined, { variables, files }: Templa
 ];
 
 /** The shell commands that run beside the program. */
-export const scriptsOf = (source: Source): string[] => [source.kind === 'program' ? (source.service?.load ?? []) : []].flat();
+export const scriptsOf = (source: Source): string[] =>
+  [source.setup ?? [], source.kind === 'program' ? (source.service?.load ?? []) : []].flat();
 
 /** `host:port`, the host and the port of a URL, or of the first address in a list. */
 const partsOf = (address: string): string[] => /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
 
-const serverValues = (
-  { on, traits }: Pick<CustomLockAssignment, 'on' | 'traits'>,
-  links: Links,
-): ((name: string) => string | undefined) => {
+const serverValues = (on: TopologyKind, links: Links): ((name: string) => string | undefined) => {
   const { servers, addresses } = links;
   const names = servers.nodes.map(({ name }) => name);
   const parts = [...names.map((_, index) => addresses.nodes[index] ?? addresses.url), addresses.url].flatMap(partsOf);
@@ -87,8 +85,8 @@ const serverValues = (
       .map((name, index) => [name, parts[index] ?? ''] as const)
       .reverse(), // a server may be called `host`
   );
-  // Some scenarios run on one server of a kind. There `{etcd-2}` stands for that one.
-  const isShrunk = on !== 'other' && traits !== undefined && names.length === 1;
+  // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
+  const isShrunk = on !== 'other' && names.length === 1;
   return (name) => values.get(name) ?? (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
 };
 
@@ -104,9 +102,9 @@ export interface FilledIn {
 }
 
 /** Writes the files of one copy. It may be called for each start, since the address of a relay changes. */
-export const fillPlaceholders = (lock: Pick<CustomLockAssignment, 'on' | 'traits' | 'environment' | 'copy'>, links: Links): FilledIn => {
+export const fillPlaceholders = (lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'copy'>, links: Links): FilledIn => {
   const { environment, copy } = lock;
-  const ofServers = serverValues(lock, links);
+  const ofServers = serverValues(lock.on, links);
   const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
     text.replace(PLACEHOLDER, (whole, name?: string) => (name && (ofServers(name) ?? values.get(name))) ?? whole);

@@ -241,7 +241,7 @@ export class Conductor implements Disposable {
         keys: { exact: this.#keys, name: this.#lockName, patterns, acquires: service?.locks?.acquires },
         onFailure: (error) => this.#failure.abort(error),
       },
-      program: plan.lock.customLock && { ...plan.lock.customLock, environment },
+      program: plan.lock.customLock && { ...plan.lock.customLock, environment, lockName: this.#lockName },
       history: this.#history,
       origin,
       signal,

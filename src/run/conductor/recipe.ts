@@ -30,8 +30,13 @@ const service = z.object({
   log: z.object({ sample: texts, prefix: z.string(), suffix: z.string(), outlastsRelease: z.literal(true).optional() }).optional(),
 });
 const source = z.union([
-  z.object({ kind: z.literal('program'), command: z.array(z.string()).min(1), service: serviceOptions.optional() }),
-  z.object({ kind: z.literal('module'), file: z.string() }),
+  z.object({
+    kind: z.literal('program'),
+    command: z.array(z.string()).min(1),
+    service: serviceOptions.optional(),
+    setup: z.string().optional(),
+  }),
+  z.object({ kind: z.literal('module'), file: z.string(), setup: z.string().optional() }),
 ]);
 /** Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their `work`. */
 const manners = z.object({

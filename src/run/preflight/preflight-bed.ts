@@ -158,7 +158,7 @@ export class PreflightBed implements AsyncDisposable {
           this.#tapFailure = error;
         },
       },
-      program: { source, on, environment },
+      program: { source, on, environment, lockName },
       history: this.#history,
       origin: this.#origin,
       signal,

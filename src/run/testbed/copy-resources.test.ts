@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import { CopyResources } from './copy-resources.ts';
 
 const resourcesOf = (...command: string[]) =>
-  new CopyResources({ source: { kind: 'program', command }, on: 'single', environment: { ADMIN: '{listen3}' } }, 'redlock-chaos-test');
+  new CopyResources(
+    { source: { kind: 'program', command, setup: 'ping {host}' }, on: 'single', environment: { ADMIN: '{listen3}' } },
+    'redlock-chaos-test',
+  );
 
 it('gives each copy its own ports and an empty folder, and removes the folder', async () => {
   const resources = resourcesOf('app', '{listen}', '{folder}');

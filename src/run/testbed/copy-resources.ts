@@ -25,9 +25,13 @@ const isFree = async (port: number): Promise<boolean> => {
 /** A custom lock, with the variables of `--env`. */
 export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
   readonly environment: Readonly<Record<string, string>>;
+  /** The name of the lock, as the run calls it. */
+  readonly lockName: string;
 }
 
 export class CopyResources implements Disposable {
+  /** A program that gets a port and no host expects its server on 127.0.0.1, where local links are not. */
+  readonly needsLocalhost: boolean;
   readonly #templates: Templates;
   /** The placeholders in use. */
   readonly #names: readonly string[];
@@ -38,19 +42,15 @@ export class CopyResources implements Disposable {
   readonly #isShared = process.getuid?.() === 0;
 
   /** @throws UsageError */
-  constructor({ source, on, environment }: UsersProgram, project: string) {
+  constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
     this.#templates = templatesOf(environment, on === 'other');
     // A replay does not have the variables of its run.
     checkFreePorts(source, this.#templates);
-    this.#names = namesIn([...textsOf(source, this.#templates), ...scriptsOf(source)]);
+    const ofProgram = namesIn(textsOf(source, this.#templates));
+    this.needsLocalhost = ofProgram.some((name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')));
+    this.#names = [...new Set([...ofProgram, ...namesIn(scriptsOf(source))])];
     this.#folder = makeTempFolder(project);
     if (this.#isShared) chmodSync(this.#folder, 0o711);
-  }
-
-  /** A program that gets a port and no host expects its server on 127.0.0.1, where local links are not. */
-  get needsLocalhost(): boolean {
-    const hasHost = (port: string): boolean => this.#names.includes(port.replace(/port$/, 'host'));
-    return this.#names.some((name) => /(^|\.)port$/.test(name) && !hasHost(name));
   }
 
   async create(copy: string): Promise<CopyAssignment> {

@@ -41,11 +41,12 @@ const isNear = (typed: string, known: string): boolean => {
 const SETTINGS_FILE = /^@.+\.(ya?ml|json|toml|ini|conf|cfg|properties|xml|env)$/;
 
 /** Warnings about what looks like a placeholder or a file, and is passed on as it is. */
-export const nearMisses = ({ source, on, environment }: UsersProgram, servers: readonly string[]): string[] => {
+export const nearMisses = ({ source, on, environment }: Omit<UsersProgram, 'lockName'>, servers: readonly string[]): string[] => {
   const templates = templatesOf(environment, on === 'other');
   const known = ['listen', 'listen2', 'folder', 'work', ...serverPlaceholders(servers, on !== 'other' || servers.length === 1)];
+  const isAbsentServer = (name: string): boolean => on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
   const unknown = namesIn([...textsOf(source, templates), ...scriptsOf(source)]).filter(
-    (name) => !known.includes(name) && !isFreePort(name),
+    (name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name),
   );
   const misspelt = unknown.flatMap((name) => {
     // A name of one or two letters is near every other.

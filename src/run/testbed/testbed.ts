@@ -1,4 +1,5 @@
 /** Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on a test bed. */
+import { join } from 'node:path';
 import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { CopyAssignment, CustomLockAssignment } from '../../model/custom-lock.ts';
 import type { Origin } from '../../model/time.ts';
@@ -12,6 +13,7 @@ import { startCluster } from '../../servers/start-cluster.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import type { LiveHistory } from './live-history.ts';
+import { setupOf } from './setup-command.ts';
 
 export interface TestbedOptions
   extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'isCustomLock' | 'pool'> {
@@ -67,6 +69,13 @@ export class Testbed implements AsyncDisposable {
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
       cluster = await startCluster({ runtime, plan: servers, signal, doing });
+      if (resources && program?.source.setup !== undefined) {
+        doing?.('waiting for the end of --setup');
+        const [copy, log] = [await resources.create('setup'), join(options.logs, 'setup.log')];
+        const context = { cluster, servers: cluster.serversFor(options.contenders[0] ?? ''), copy, log, signal };
+        cluster.setup = setupOf(program.source.setup, program, context);
+        await cluster.setup.run();
+      }
       const tap = await openTap(cluster, servers, {
         ...options.tap,
         onLocalhost: resources?.needsLocalhost,

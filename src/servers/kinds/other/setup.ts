@@ -19,6 +19,19 @@ export const SETUP_LIMIT: Millis = READINESS_LIMIT + ATTEMPT_LIMIT;
 /** The shell could not find or run the program. */
 const NOT_RUNNABLE = ['126', '127'];
 
+/** The frames that end a stack trace, and the runtime's version below them, say less than the error above. */
+const TRACE_LINE = /^\s*$|^\s+\S|^[}\]]$|^Node\.js v/;
+
+/** `end`: its exit code, or the signal that ended it. */
+export const setupFailure = (end: string | number | undefined, output: string): InfrastructureError => {
+  const lines = output.trimEnd().split('\n');
+  const line = (lines.findLast((one) => !TRACE_LINE.test(one)) ?? lines.at(-1))?.trim().slice(0, 300);
+  const how = end ? ` with ${String(end).startsWith('SIG') ? '' : 'code '}${end}` : '';
+  return new InfrastructureError(`--setup failed${how}; ${line ? `its last line: ${line}` : 'it printed nothing'}`, {
+    hint: 'It must end with code 0 once the servers are prepared.',
+  });
+};
+
 /** Repeats a command that fails, since the servers may not be ready for it. @throws InfrastructureError with its last line */
 export const runSetup = async (runtime: Runtime, setup: NodePlan, signal: AbortSignal): Promise<void> => {
   const late = abortedAfter(READINESS_LIMIT);
@@ -29,15 +42,8 @@ export const runSetup = async (runtime: Runtime, setup: NodePlan, signal: AbortS
     // A syntax error ends the shell before it writes the file.
     const code = (await runtime.readFile(setup.name, SETUP_STATUS))?.toString().trim();
     if (code === '0') return;
-    if (code === undefined || NOT_RUNNABLE.includes(code) || late.aborted) {
-      const line = (await runtime.logs()).get(setup.name)?.trimEnd().split('\n').at(-1);
-      throw new InfrastructureError(
-        `--setup failed${code ? ` with code ${code}` : ''}; ${line ? `its last line: ${line}` : 'it printed nothing'}`,
-        {
-          hint: 'It must end with code 0 once the servers are prepared.',
-        },
-      );
-    }
+    if (code === undefined || NOT_RUNNABLE.includes(code) || late.aborted)
+      throw setupFailure(code, (await runtime.logs()).get(setup.name) ?? '');
     await pause(RETRY_DELAY, signal);
   }
 };
