@@ -1,10 +1,9 @@
 /** Finds mistakes in the placeholders of a custom lock before it starts. */
 import { distance } from 'fastest-levenshtein';
 import { isFreePort, namesIn, scriptsOf, serverPlaceholders, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
-import type { Source, Templates } from '../../model/custom-lock.ts';
+import type { CustomLock, Source, Templates } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
-import type { UsersProgram } from './copy-resources.ts';
 
 /** The servers whose address, host or port is among the placeholders. */
 export const serversNamedIn = (placeholders: readonly string[], servers: readonly string[]): string[] =>
@@ -41,7 +40,10 @@ const isNear = (typed: string, known: string): boolean => {
 const SETTINGS_FILE = /^@.+\.(ya?ml|json|toml|ini|conf|cfg|properties|xml|env)$/;
 
 /** Warnings about what looks like a placeholder or a file, and is passed on as it is. */
-export const nearMisses = ({ source, on, environment }: Omit<UsersProgram, 'lockName'>, servers: readonly string[]): string[] => {
+export const nearMisses = (
+  { source, on, environment }: Pick<CustomLock, 'source' | 'on'> & { readonly environment: Templates['variables'] },
+  servers: readonly string[],
+): string[] => {
   const templates = templatesOf(environment, on === 'other');
   const known = ['listen', 'listen2', 'folder', 'work', ...serverPlaceholders(servers, on !== 'other' || servers.length === 1)];
   const isAbsentServer = (name: string): boolean => on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
