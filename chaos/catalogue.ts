@@ -18,6 +18,7 @@ import idleRestart from './idle-restart.ts';
 import ignoreValidity from './ignore-validity.ts';
 import impatientWaiter from './impatient-waiter.ts';
 import inTurn from './in-turn.ts';
+import killHolder from './kill-holder.ts';
 import lateAnswers from './late-answers.ts';
 import lateExtend from './late-extend.ts';
 import lateRelease from './late-release.ts';
@@ -60,6 +61,7 @@ export const SCENARIOS: readonly Scenario[] = [
   splitBrain,
   frozenPrimary,
   inTurn,
+  killHolder,
   pauseHolder,
   fencedHolder,
   cutOffHolder,

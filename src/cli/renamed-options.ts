@@ -9,7 +9,8 @@ const RENAMED = {
 } as const;
 
 /** The flag that sets this key of `RunFlags`, for messages. */
-export const flagOf = (key: string): string => (key in RENAMED ? RENAMED[key as keyof typeof RENAMED].flag : `--${key}`);
+export const flagOf = (key: string): string =>
+  key in RENAMED ? RENAMED[key as keyof typeof RENAMED].flag : `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 class RenamedOption extends Option {
   readonly #key: string;

@@ -1,5 +1,6 @@
 /** How the lock of a run ends, and what the history can show of it. The first line says so in many optional fields; this is their meaning. */
 
+import { certainLeaseOf } from '../model/application.ts';
 import type { Begin } from '../model/event.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { arrangementOf, isRedis } from './quorum.ts';
@@ -49,11 +50,16 @@ const outlivesOwner = (begin: Begin): Millis => {
 
 const inNanos = (length: Millis | undefined): Nanos | undefined => (length === undefined ? undefined : nanos(length));
 
+const earliestExpiryOf = (begin: Begin): Nanos =>
+  begin.application
+    ? nanos(certainLeaseOf({ ...begin.application, lease: begin.session }))
+    : nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY) * (isMeasured(begin) ? 0.5 : 0.9);
+
 export const lockModelOf = (begin: Begin): LockModel => ({
   evidence: begin.work ? 'self-driven' : begin.unseen ? 'unseen' : 'grants',
   lease: inNanos(begin.ttl),
   session: inNanos(begin.session),
-  earliestExpiry: nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY) * (isMeasured(begin) ? 0.5 : 0.9),
+  earliestExpiry: earliestExpiryOf(begin),
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: nanos(outlivesOwner(begin)),
   hiddenLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),

@@ -3,6 +3,7 @@
 import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
+import type { Nanos } from '../model/time.ts';
 import { ClosedConnections } from './closed-connections.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type HoldChange, Holds } from './holds.ts';
@@ -48,6 +49,8 @@ export class RunState {
   readonly leases: KeyLeases;
   /** Contenders that the conductor killed at the end of the run. Their deaths explain nothing. */
   readonly killedAtEnd = new Set<string>();
+  /** When the copies of an application had all started. */
+  readyAt: Nanos = 0;
 
   constructor(begin: Begin = UNKNOWN_RUN) {
     this.begin = begin;
@@ -66,6 +69,7 @@ export class RunState {
     else if (event.type === 'gap') this.pauses.add(event);
     else if (event.type === 'connection') this.closedConnections.see(event);
     else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);
+    if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
     const change = this.holds.observe(event, line);
     if (this.begin.witness) this.leases.observe(event, line, (key) => this.holds.open(key));
     if (this.begin.witness && change?.opened) this.leases.opened(change.opened);

@@ -104,6 +104,13 @@ export class WorkLog implements Disposable {
     return hold !== undefined;
   }
 
+  /** Writes a line about an open hold. */
+  note({ who, key }: Pick<ProgramLine, 'who' | 'key'>, type: 'inside' | 'kept', at: Nanos): void {
+    const event = this.#eventOf({ who, key, type: 'exit' }, at);
+    const hold = this.#holds.get(nameOf(event))?.at(-1);
+    if (hold) this.#write({ ...event, ...hold.line, type });
+  }
+
   #eventOf(program: ProgramLine, at: Nanos): EventOf<'enter' | 'exit'> {
     const contender = processOf(program.who);
     // The contender itself also writes to the history, under its own name.
@@ -124,7 +131,7 @@ export class WorkLog implements Disposable {
     if (!isInner) this.#write({ ...event, ...line });
   }
 
-  #write(event: EventOf<'enter' | 'exit'>): void {
+  #write(event: EventOf<'enter' | 'exit' | 'inside' | 'kept'>): void {
     const life = incarnationName(event.writer, event.incarnation);
     const seq = (this.#counts.get(life) ?? 0) + 1;
     this.#counts.set(life, seq);

@@ -1,4 +1,5 @@
 /** A custom lock: its source, and the traits that a preflight finds out. */
+import type { Application } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { JobLock } from './job-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
@@ -53,7 +54,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly ownTtl?: Millis | null;
   /** Its value has the time at which its lease ends, and the next holder takes the key over. A time to live only cleans up. */
   readonly leaseInValue?: true;
-  /** LOCK_TTL_MS while the preflight measured its lease. Only on servers of an unknown protocol. */
+  /** LOCK_TTL_MS while the preflight measured its lease. Only for an application, and on servers of an unknown protocol. */
   readonly askedTtl?: Millis;
   /** The names of the user's servers, where no server shows the lock. */
   readonly serverNames?: readonly string[];
@@ -109,6 +110,21 @@ export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
   traits.leaseInValue === true || (can(on, 'redis') && !hasLease(traits) && !traits.renews);
 
 export const isSelfDriven = (traits: LockTraits | undefined): boolean => traits?.jobDuration !== undefined;
+
+/** Undefined unless it is judged by its work alone. */
+export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {
+  if (!traits?.service?.application) return undefined;
+  const { application, log, callsWork = false } = traits.service;
+  return {
+    ...application,
+    callsWork,
+    lease: fixedLease(traits),
+    renews: traits.renews === true,
+    longestHold: callsWork || log?.leader ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
+    isLeader: log?.leader !== undefined || traits.contract?.leader === true,
+    period: traits.contract?.oncePer?.length,
+  };
+};
 
 export interface CustomLock {
   readonly source: Source;

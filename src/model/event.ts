@@ -62,6 +62,11 @@ export interface Begin {
   readonly lockPer?: 'key' | 'job';
   /** Such a program is a service, and this shows its holds. The times of their lines then decide whether two overlap. */
   readonly witness?: Witness;
+  /**
+   * The service is judged by its work alone, and `session` is its measured lease. `interval`: a free lock was taken within this time.
+   * `leads`: its holder is a leader, and leaves only if it loses its lock.
+   */
+  readonly application?: { readonly interval: Millis; readonly leads?: true };
   /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
   readonly unwatched?: true;
   /** The history has a `gap` for every pause of a holder, including pauses of its program. Absent if it has only those of contenders. */
@@ -209,12 +214,24 @@ export interface Exit {
 
 /**
  * A program has reported nothing since it entered, so it is still in the critical section. Written when it was stopped, or is about to be killed,
- * together with its contender. `op` is the acquire's.
+ * together with its contender. For an application, its witness writes it. `op` is the acquire's.
  */
 export interface Inside {
   readonly type: 'inside';
   readonly op: number;
   readonly key: string;
+}
+
+/** The story tests this hold of an application. A call to the work address is not answered until the story ends. */
+export interface Kept {
+  readonly type: 'kept';
+  readonly op: number;
+  readonly key: string;
+}
+
+/** The command of an application has ended, and its contender starts it again. */
+export interface Rerun {
+  readonly type: 'rerun';
 }
 
 export type Cancellable = Extract<OperationKind, 'acquire' | 'release'>;
@@ -302,7 +319,7 @@ export interface FaultLine {
 
 /**
  * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the story goes on.
- * A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`, `stuck` or `missed`.
+ * A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`, `stuck` or `missed`. `ready`: the copies of an application have started.
  */
 export const MILESTONES = [
   'triggered',
@@ -315,6 +332,7 @@ export const MILESTONES = [
   'left-phase',
   'settled',
   'stuck',
+  'ready',
 ] as const;
 
 /** The nemesis waited for something. */
@@ -376,6 +394,8 @@ export type Body =
   | Enter
   | Exit
   | Inside
+  | Kept
+  | Rerun
   | Cancel
   | GateLine
   | Gap

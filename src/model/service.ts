@@ -1,4 +1,5 @@
 /** A service: a program that is tested as it is. It takes its locks by itself, and neither takes orders nor writes the events file. */
+import type { ApplicationTraits } from './application.ts';
 import type { Millis } from './time.ts';
 
 /** Stands for a free port of each copy, in the command, in `--load` and in the values of `--env`. */
@@ -16,22 +17,40 @@ export interface ServiceOptions {
   /** Its messages for a grant and for a release, as `check` takes them. */
   readonly enter?: readonly string[];
   readonly exit?: readonly string[];
+  /** The route of the work address that it calls under its lock, such as `POST /orders/{key}/charge`. Default: every call, and its path is the key. */
+  readonly call?: string;
+  /** The field of such a call that has the key, such as `body.order`. */
+  readonly callKey?: string;
+  /** The body of every answer. Default: `{}`. */
+  readonly callAnswer?: string;
 }
 
-export const SERVICE_OPTIONS = ['load', 'key', 'enter', 'exit'] as const satisfies readonly (keyof ServiceOptions)[];
+export const SERVICE_OPTIONS = [
+  'load',
+  'key',
+  'enter',
+  'exit',
+  'call',
+  'callKey',
+  'callAnswer',
+] as const satisfies readonly (keyof ServiceOptions)[];
 
 /**
  * What shows the holds of a service.
+ * - `work`: its calls to the work address. A hold lasts from the arrival of a call to its answer.
+ * - `events`: the events file, if no server shows its lock.
  * - `log`: its own output. A hold lasts from the message for the grant to the message for the release.
  * - `requests`: its requests to Redis. A hold lasts from the reply that grants the key to the request that releases it.
  */
-export const WITNESSES = ['log', 'requests'] as const;
+export const WITNESSES = ['work', 'events', 'log', 'requests'] as const;
 export type Witness = (typeof WITNESSES)[number];
 
 /** The locks of a service on Redis. */
 export interface ServiceLocks {
   /** Their keys, with at most one `*`. */
   readonly pattern: string;
+  /** How many parts the keys had that were seen. A key with another number belongs to something else. Absent in the runs of older versions. */
+  readonly parts?: readonly number[];
   /** The shapes of the requests that were seen to acquire such a key. Absent in the runs of older versions. */
   readonly acquires?: readonly string[];
   /** The shapes of the requests with which a release begins or ends. Empty if no such request names its key. */
@@ -46,6 +65,10 @@ export interface ServiceLog {
   readonly suffix: string;
   /** Its holds end long after their release. */
   readonly outlastsRelease?: true;
+  /** The median length of its holds. Only for an application. */
+  readonly usualHold?: Millis;
+  /** It has a leader, which stays inside. `repeating`: the leader says so again and again. `silent`: it logs only its changes. */
+  readonly leader?: 'repeating' | 'silent';
 }
 
 /** What the preflight has found out about a service. */
@@ -56,11 +79,16 @@ export interface ServiceTraits {
   readonly busiestKey?: string;
   /** Absent on other servers than Redis. */
   readonly locks?: ServiceLocks;
-  /** Absent if the requests are the only witness. */
+  /** Set if its log is the witness. */
   readonly log?: ServiceLog;
+  /** The work address is the witness. */
+  readonly callsWork?: true;
+  /** Set if it is judged by its work alone. */
+  readonly application?: ApplicationTraits;
 }
 
-export const witnessOf = ({ log }: ServiceTraits): Witness => (log ? 'log' : 'requests');
+export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witness =>
+  callsWork ? 'work' : log ? 'log' : application ? 'events' : 'requests';
 
 /** Whether the test can decide which copy asks for one key when, and keep its holder inside. */
 export const isSteered = (service: ServiceTraits | undefined): boolean => service?.busiestKey !== undefined;
@@ -70,6 +98,15 @@ export const matchesPattern = (pattern: string, key: string): boolean => {
   if (suffix === undefined) return key === pattern;
   return key.length >= prefix.length + suffix.length && key.startsWith(prefix) && key.endsWith(suffix);
 };
+
+/** `order`, `:` and `7` for `order:7`. */
+export const partsOf = (key: string): string[] => key.split(/([:/{}|#.]|(?<=\D)[-_](?=\d))/);
+
+/** Counts only the separators that an ID does not contain. */
+export const countParts = (key: string): number => key.split(/[:/|#]/).length;
+
+export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolean =>
+  matchesPattern(pattern, key) && (parts?.includes(countParts(key)) ?? true);
 
 /** `text`: that of a request line, in which a long key is cut short and one with a space stands in quotes. */
 export const namesKey = (text: string, key: string): boolean =>

@@ -49,6 +49,7 @@ export const SCENARIO_NAMES = [
   'node-crash-minority',
   'partition',
   'partition-asymmetric',
+  'kill-holder',
   'pause-holder',
   'pause-holder-before',
   'pause-node',

@@ -12,7 +12,7 @@ import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
-/** `load`, `key`, `enter` and `exit` are for a `command` that is a service. */
+/** `load`, `key`, `enter`, `exit` and the options of `call` are for a `command` that is a service. */
 interface LockOptions extends ServiceOptions, ContractFlags {
   /** The lease to ask for, in milliseconds. Default: the scenario's. */
   readonly ttl?: Millis;
@@ -85,6 +85,9 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],
   enter: ["a list of messages, such as ['BEGIN job {key}']", isNames],
   exit: ["a list of messages, such as ['END job {key}']", isNames],
+  call: ["a route, such as 'POST /orders/{key}/charge'", (value) => typeof value === 'string'],
+  callKey: ["a field, such as 'body.order'", (value) => typeof value === 'string'],
+  callAnswer: ['the text of a body', (value) => typeof value === 'string'],
 };
 
 const SURVIVES_OPTIONS: OptionRules<SurvivesOptions> = {

@@ -62,11 +62,14 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
 
 export const addServiceOptions = (command: Command): Command =>
   command
-    .optionsGroup('A service, tested as it is ({listen}, {listen2}, … are free ports for each copy):')
+    .optionsGroup('An application, tested as it is (its work requests $WORK_URL/KEY; {listen} is a free port):')
     .option('--load <command>', "a shell command that makes a copy take its lock: 'curl -X POST http://127.0.0.1:{listen}/orders/7/ship'")
     .option('--key <pattern>', "the keys of its lock on Redis, such as 'order:*'; default: found in its requests")
     .option('--enter <what>', "its log message for a grant, as for check: 'BEGIN job {key}'; may be repeated", repeated)
-    .option('--exit <what>', 'its log message for the end of the work; may be repeated', repeated);
+    .option('--exit <what>', 'its log message for the end of the work; may be repeated', repeated)
+    .option('--call <route>', "with --env API_URL={work}: the call that it makes under its lock, such as 'POST /orders/{key}/charge'")
+    .option('--call-key <field>', 'where that call has the key, if not in its path: body.order.id, query.id or header.X-Order')
+    .option('--call-answer <body>', 'the body of every answer of the work address; default: {}');
 
 const addOwnServerOptions = (run: Command): void => {
   run

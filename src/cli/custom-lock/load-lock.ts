@@ -102,6 +102,7 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
       deployment,
       environment,
       contract: contractIn(flags),
+      ttl: flags.ttl,
       pool,
       say,
       doing,

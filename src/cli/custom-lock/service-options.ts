@@ -1,14 +1,16 @@
 /** Reads what the command line says about a service. */
 import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import { WORK_URL } from '../../model/application.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN, SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
+import { routeOf } from '../../run/application/call-route.ts';
 import { checkFreePorts } from '../../run/testbed/placeholder-checks.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
 /** The options as they are typed. */
 export const wordsOfService = (options: ServiceOptions): string[] =>
-  SERVICE_OPTIONS.flatMap((name) => [options[name] ?? []].flat().flatMap((value) => [`--${name}`, value]));
+  SERVICE_OPTIONS.flatMap((name) => [options[name] ?? []].flat().flatMap((value) => [flagOf(name), value]));
 
 /** @returns undefined if nothing says that the program is a service. The preflight may still find that out. @throws UsageError */
 export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): ServiceOptions | undefined => {
@@ -16,21 +18,23 @@ export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): S
   const named = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
   const source = { kind: 'program', command, service: Object.fromEntries(named.map((name) => [name, flags[name]])) } as const;
   const templates = templatesOf(env, anyServerOption(flags) !== undefined);
-  const hasServicePlaceholder = namesIn(textsOf(source, templates)).some((name) => name === 'listen' || name === 'work');
+  const hasServicePlaceholder =
+    namesIn(textsOf(source, templates)).some((name) => name === 'listen' || name === 'work') ||
+    command.some((word) => word.includes(WORK_URL));
   const [first] = named;
   if (command.length === 0 && first !== undefined)
-    throw new UsageError(`--${first} is for a service`, {
+    throw new UsageError(`${flagOf(first)} is for a service`, {
       hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
     });
   if (command.length === 0 || (first === undefined && !hasServicePlaceholder)) return undefined;
-  const serverOption = anyServerOption(flags);
-  if (serverOption)
-    throw new UsageError(`a service cannot be tested as it is on the servers of ${flagOf(serverOption)}`, {
-      hint: 'Choose its servers with --on, or let it write its holds to REDLOCK_CHAOS_EVENTS.',
-    });
   if (load?.trim() === '') throw new UsageError('--load: it names no command');
   checkFreePorts(source, templates);
   if (key !== undefined && (key === '' || key.split('*').length > 2))
     throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, { hint: "Such as --key 'order:*'." });
+  if (flags.call === undefined && flags.callKey !== undefined)
+    throw new UsageError('--call-key names a field of a call, and no call is named', {
+      hint: "Add its route, such as --call 'POST /charge'.",
+    });
+  routeOf(source.service);
   return source.service;
 };

@@ -10,6 +10,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { OWN_SERVERS_HINT } from '../../run/planning/choose-story.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { UnsupportedFaultError } from '../../run/planning/fit/fit.ts';
+import { asksApplication } from '../../run/planning/for-application.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { ALL, type RunFlags, trialsOf } from '../run-flags.ts';
@@ -50,12 +51,16 @@ export const cellsOf = async (
   const skipped: UnfitPair[] = [];
   for (const scenario of scenarios) {
     // `all` does not list scenarios for servers that a custom lock does not use.
-    const isListed = ({ customLock, topologies }: LockDefinition): boolean =>
-      !customLock || named.includes(scenario) || topologies.some((kind) => scenario.stories[kind]);
+    const isListed = (lock: LockDefinition): boolean =>
+      !lock.customLock ||
+      named.includes(scenario) ||
+      lock.topologies.some((kind) => scenario.stories[kind]) ||
+      asksApplication(scenario, lock);
+    const chosen = catalogue.includes(scenario) && ({ chosen: named.includes(scenario) ? 'by-name' : 'with-all' } as const);
     const keepsHolds = (flags.scenario ?? [ALL]).includes(ALL) && scenario.name !== WORK_SCENARIO;
     for (const lock of (namedLocks ?? locksOf(scenario).map(builtInLock)).filter(isListed))
       try {
-        cells.push(cellOf(scenario, lock, { overrides: keepsHolds ? withoutHoldTime : overrides, seed }, flags));
+        cells.push(cellOf(scenario, lock, { overrides: { ...(keepsHolds ? withoutHoldTime : overrides), ...chosen }, seed }, flags));
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
         const fileError = error instanceof UnsupportedFaultError ? wrongNames.get(scenario) : undefined;

@@ -4,6 +4,7 @@ import type { Hold } from '../../history/holds.ts';
 import type { PrecautionName } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
+import { holdUpsAt } from '../checkers/overlap/application-overlaps.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
 
@@ -13,6 +14,7 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
   const isLateEntry = (hold: Hold): boolean => (facts.run.leases.of(hold)?.end ?? Number.POSITIVE_INFINITY) <= hold.enterAt;
   if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) return 'no-validity-check';
+  if (facts.run.begin.application) return finding.class === 'overrun' ? ofApplication(finding, facts) : undefined;
   if (cause.kind === 'self-driven' && finding.class === 'overrun') return afterLapse(finding, overlap.later.enterAt, facts);
   if (cause.kind !== 'overrun') return undefined;
   const { hold, grant } = cause.earlier;
@@ -21,6 +23,13 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
   const isLate = grant.firstLeaseEnd - hold.enterAt < lease / 2 && hold.certainAt - hold.enterAt < lease;
   if (hold.enterAt >= cause.lostAt || (isLate && !facts.renews)) return 'no-validity-check';
   return cause.serverFreeze ? 'no-lost-signal' : afterLapse(finding, cause.lostAt, facts);
+};
+
+/** The measured lease is the evidence that a lock has run out. A holder that was cut off was running, and could have watched the time. */
+const ofApplication = ({ overlap: { earlier, later } }: DiagnosedOverlap, { run }: Facts): PrecautionName | undefined => {
+  const holdUps = [earlier, later].flatMap((hold) => holdUpsAt(hold, later.enterAt, run));
+  if (holdUps.length > 0) return holdUps.every(({ kind }) => effectsOf(kind).cutsLinks) ? 'no-lost-signal' : undefined;
+  return run.faults.all.length === 0 && run.lock.session !== undefined ? 'no-renewal' : undefined;
 };
 
 /** The holder entered in time, and its lock ended at `lostAt`. */

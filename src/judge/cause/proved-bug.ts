@@ -15,6 +15,12 @@ const isOwnMistake = (cause: Cause): boolean =>
     ? cause.earlier.nodes.size === 0 || cause.later.nodes.size === 0
     : OWN_MISTAKES.includes(cause.kind) || reconnectionIn(cause) !== undefined;
 
+/** The servers saw the first holder's entry expire, so its lease was shorter than its key's time to live suggested. */
+const hasExpired = (cause: Cause): boolean =>
+  cause.kind === 'key-removed'
+    ? cause.removals.some(({ what }) => what === 'expired')
+    : cause.kind === 'keys-lost' && cause.losses.some(({ removal }) => removal?.what === 'expired');
+
 /** Lost updates, bad fencing tokens and work that is done twice need a lock that has ended, as an overlap does. */
 const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Facts): boolean => {
   const concerned = contenders.length > 0 ? contenders : facts.run.begin.contenders;
@@ -23,16 +29,17 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
 };
 
 /** Whether a fault that was still on, or a dead contender's lock of unknown length, can have kept the others out. */
-const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run: { faults, lock } }: Facts): boolean => {
+const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run: { begin, faults, lock } }: Facts): boolean => {
   const end = Math.max(...lines);
   if (faults.between(end, end).some(({ kind }) => !effectsOf(kind).killsContender)) return true;
-  const hasUnknownEnd = lock.evidence === 'unseen' && lock.timeout === undefined;
+  const hasUnknownEnd = (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
   return hasUnknownEnd && faults.between(0, end).length > 0 && !failures.some(({ check }) => check === 'residue');
 };
 
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
   if (finding.breach) return true;
-  if (isDiagnosed(finding)) return isOwnMistake(finding.cause) || disturbancesBefore(finding, facts).length === 0;
+  if (isDiagnosed(finding))
+    return isOwnMistake(finding.cause) || (disturbancesBefore(finding, facts).length === 0 && !hasExpired(finding.cause));
   switch (finding.check) {
     // These checks observe the mistake itself.
     case 'grant':

@@ -6,6 +6,7 @@ import { LostSignal } from './availability/lost-signal.ts';
 import { Residue } from './availability/residue.ts';
 import { ThresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
+import { ApplicationCoverage } from './coverage/application-coverage.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { LateCopies } from './coverage/late-copies.ts';
 import { LostPeriod } from './coverage/lost-period.ts';
@@ -23,6 +24,7 @@ import { ReleaseCheck } from './safety/release.ts';
 const coverageOf = (run: RunState): Checker => {
   const { begin, holds } = run;
   if (holds.periods) return new PeriodCoverage(run, new LateCopies(holds.periods, begin.work === true), new LostPeriod(run, holds.periods));
+  if (begin.application) return new ApplicationCoverage(run);
   return begin.work ? new WorkCoverage(run) : new Coverage(run);
 };
 

@@ -14,14 +14,14 @@ export type Remedy = Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'>;
 
 const STOP_THE_WORK = 'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
 
-const precautionAdvice = (precaution: PrecautionName, { run: { lock } }: Facts): string => {
+const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
   if (precaution === 'no-renewal') return 'Renew the lease until the work is done, or use a lease that outlasts the work.';
   if (precaution === 'no-validity-check')
     return 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.';
   const moment =
     lock.timeout === undefined && lock.hiddenLease === undefined
       ? 'Stop the work when the connection that holds the lock ends or stops answering.'
-      : `Count the ${lock.session === undefined ? 'lease' : 'session'} from when the last confirmed renewal was sent, and stop the work before it can end.`;
+      : `Count the ${lock.session === undefined || begin.application ? 'lease' : 'session'} from when the last confirmed renewal was sent, and stop the work before it can end.`;
   return lock.evidence === 'self-driven' ? moment : `${moment} ${STOP_THE_WORK}`;
 };
 

@@ -22,6 +22,7 @@ import { removalsOf } from '../cause/removals.ts';
 import type { UngrantedEntry } from '../cause/ungranted-entries.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
 import { connectionEndOf } from '../checkers/overlap/overlap-class.ts';
+import { describeApplicationOverlap } from './application.ts';
 import { describeFailover } from './failover.ts';
 import { describeDetention, describeGrant, describeLateGrant, describeMinority, got } from './holder.ts';
 import { describeKeyLosses, describeRemovals } from './key-loss.ts';
@@ -203,6 +204,7 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
   const { contender, lossReported, enterAt, endAt } = overlap.earlier;
   switch (cause.kind) {
     case 'self-driven':
+      if (narrator.facts.run.begin.application) return describeApplicationOverlap(overlap, narrator);
       return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(overlap, narrator);
     case 'late-entry':
       return [

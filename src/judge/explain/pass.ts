@@ -5,6 +5,7 @@ import type { CheckName } from '../../model/expectation.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import { type BlockedQueue, entriesInWords, waitersOf } from '../checkers/availability/dead-waiters.ts';
+import { describeApplicationPass } from './application.ts';
 import { describeKeptPromise } from './kept-promise.ts';
 import type { Narrator } from './narrator.ts';
 import type { PassFacts } from './pass-facts.ts';
@@ -17,6 +18,9 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   const value = (check: CheckName, name: string): number => Number(checks.find((one) => one.name === check)?.values[name] ?? 0);
   const [grants, holds, contended] = [value('coverage', 'grants'), value('mutual-exclusion', 'holds'), value('coverage', 'contended')];
   const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
+  const coverage = checks.find(({ name }) => name === 'coverage');
+  if (coverage && facts.run.begin.application && !facts.run.contract.oncePer)
+    return [...describeApplicationPass(coverage.values, narrator), ...(shown ? [`${shown.text} That does not count: ${shown.why}.`] : [])];
   if (shown) return [`${plural(grants, 'grant')}. ${shown.text}${shown.why === undefined ? '' : ` That does not count: ${shown.why}.`}`];
   const promise = describeKeptPromise(facts.run.contract, { holds, contended, faults: facts.faults.length });
   if (promise) return promise;

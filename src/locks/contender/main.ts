@@ -79,7 +79,8 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     return tell({ type: 'done', count });
   };
   if (assignment.customLock?.source.kind === 'program' && assignment.customLock.source.service) {
-    await runService(assignment, assignment.customLock, { gates, ready, started: run.started, stop: run.stop.signal });
+    const rerun = (): void => void run.record({ type: 'rerun' });
+    await runService(assignment, assignment.customLock, { gates, ready, rerun, started: run.started, stop: run.stop.signal });
     return done();
   }
   if (assignment.customLock && isSelfDriven(assignment.customLock.traits)) {

@@ -1,8 +1,10 @@
 /** The part of a contender whose program is a service: it keeps the service running, and loads it while the acquire gate is open. */
+import { startsWithStory } from '../../model/application.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { isSteered } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
+import { EndedError } from '../custom/driver.ts';
 import type { ServiceProcess } from '../custom/service-process.ts';
 import type { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
@@ -10,10 +12,15 @@ import type { Assignment } from './protocol.ts';
 /** Between two requests, so that other copies get the lock too. */
 const LOAD_PAUSE: Millis = 30;
 
+/** Before a command that has ended is started again. */
+const RERUN_PAUSE: Millis = 200;
+
 interface ServiceContext {
   readonly gates: Gates;
   /** Reports that the run may begin. */
   readonly ready: () => void;
+  /** Reports that the command has ended, and is started again. */
+  readonly rerun: () => void;
   /** Resolves when it begins. */
   readonly started: Promise<void>;
   readonly stop: AbortSignal;
@@ -31,28 +38,63 @@ const sendLoad = async (service: ServiceProcess, { gates, started, stop }: Servi
   }
 };
 
-/** Resolves when the contender must stop. @throws EndedError if the service ends */
-export const runService = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
-  const { gates, ready, stop } = context;
+/** Runs the command once. Resolves when the contender must stop. @throws EndedError if the command ends */
+const runCommand = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
   const { traits } = customLock;
-  const hasOwnWork = traits !== undefined && (traits.service?.hasOwnWork ?? true);
-  // The gate does not stop a service's own work. Either the tap holds its first request back, or the service starts later.
-  if (hasOwnWork) ready();
-  if (hasOwnWork && !isSteered(traits.service)) await gates.pass('acquire');
-  if (stop.aborted) return;
   await using running = await (await import('../custom/connect.ts')).startService(assignment, customLock);
   const { service } = running;
+  const ended = new AbortController();
+  const stop = AbortSignal.any([context.stop, ended.signal]);
   const serve = async (): Promise<never> => {
-    if (!hasOwnWork) {
+    if (!hasOwnWork(customLock)) {
       await service.listening(stop);
       // The first request opens connections and loads code.
-      if (traits && assignment.incarnation === 1) await service.load();
-      ready();
+      if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) await service.load();
+      context.ready();
     }
-    return sendLoad(service, context);
+    return sendLoad(service, { ...context, stop });
   };
   const stopped = new Promise((resolve) => (stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true })));
-  await Promise.race([stopped, service.ended, serve()]).catch((error: unknown) => {
-    if (!stop.aborted) throw error;
-  });
+  try {
+    await Promise.race([stopped, service.ended, serve()]);
+  } catch (error) {
+    if (!context.stop.aborted) throw error;
+  } finally {
+    ended.abort();
+  }
+};
+
+const hasOwnWork = ({ traits }: CustomLockAssignment): boolean => traits !== undefined && (traits.service?.hasOwnWork ?? true);
+
+/**
+ * A command that runs once may fail because another copy has the lock. In a preflight, only the first end of the first copy must be a success.
+ */
+const isRunAgain = (
+  { code }: EndedError,
+  isFirstEnd: boolean,
+  { name, incarnation }: Assignment,
+  { traits }: CustomLockAssignment,
+): boolean => (traits ? traits.service?.application?.runsOnce === true : code === 0 || !isFirstEnd || name !== 'c1' || incarnation > 1);
+
+/** Resolves when the contender must stop. @throws EndedError if the service ends */
+export const runService = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
+  const { gates, rerun, started, stop } = context;
+  const service = customLock.traits?.service;
+  let isReady = false;
+  const ready = (): void => {
+    if (!isReady) context.ready();
+    isReady = true;
+  };
+  // The gate does not stop a service's own work. Either the tap holds its first request back, or the service starts later.
+  if (hasOwnWork(customLock)) ready();
+  if (hasOwnWork(customLock) && !isSteered(service)) await gates.pass('acquire');
+  if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) await started;
+  for (let isFirstEnd = true; !stop.aborted; isFirstEnd = false)
+    try {
+      await runCommand(assignment, customLock, { ...context, ready });
+    } catch (error) {
+      if (!(error instanceof EndedError && isRunAgain(error, isFirstEnd, assignment, customLock))) throw error;
+      rerun();
+      await pause(RERUN_PAUSE, stop).catch(() => {});
+    }
 };

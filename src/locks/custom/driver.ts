@@ -42,9 +42,13 @@ export class EndedError extends Error {
   /** The program had asked for the lock and not got it: it was still waiting, or had been refused. */
   readonly wasAcquiring: boolean;
 
-  constructor(message: string, wasAcquiring: boolean) {
+  /** The exit code of a service. */
+  readonly code: number | undefined;
+
+  constructor(message: string, wasAcquiring: boolean, code?: number) {
     super(message);
     this.name = 'EndedError';
+    this.code = code;
     this.wasAcquiring = wasAcquiring;
   }
 }

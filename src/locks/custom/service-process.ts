@@ -45,17 +45,17 @@ export class ServiceProcess implements AsyncDisposable {
     // Standard input stays open: some services end with it.
     this.#child = spawn(program, words, { env: options.environment, stdio: ['pipe', this.#output, this.#output] });
     this.ended = once(this.#child, 'exit').then(
-      ([code, signal]) => this.#throwEnded(signal === null ? `it ended with code ${code}` : `it was ended by ${signal}`),
+      ([code, signal]) => this.#throwEnded(signal === null ? `it ended with code ${code}` : `it was ended by ${signal}`, code ?? undefined),
       (error: Error) => this.#throwEnded(`it could not be started: ${error.message}`),
     );
     this.ended.catch(() => {});
   }
 
-  #throwEnded(how: string): never {
+  #throwEnded(how: string, code?: number): never {
     const tail = Buffer.alloc(QUOTED_BYTES);
     const length = readSync(this.#output, tail, 0, QUOTED_BYTES, Math.max(0, fstatSync(this.#output).size - QUOTED_BYTES));
     const lastLine = lastLineIn(tail.toString('utf8', 0, length));
-    throw new EndedError(`${how}; ${lastLine === undefined ? 'it printed nothing' : `its last line: ${lastLine}`}`, false);
+    throw new EndedError(`${how}; ${lastLine === undefined ? 'it printed nothing' : `its last line: ${lastLine}`}`, false, code);
   }
 
   /** Resolves when the service accepts connections on its port, or at once if it has none or gets no load. */

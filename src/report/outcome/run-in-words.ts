@@ -15,7 +15,7 @@ export const shortTitleOf = (run: Parameters<typeof titleOf>[0]): string => titl
 export const witnessInWords = (runs: readonly RunResult[]): string[] =>
   runs.some(({ witness }) => witness === 'requests')
     ? [
-        'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it log each hold, and name the messages with --enter and --exit.',
+        'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it request $WORK_URL/KEY, or name its log messages with --enter and --exit.',
       ]
     : [];
 

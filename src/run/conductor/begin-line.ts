@@ -28,11 +28,13 @@ export const beginLineOf = (
   const { ttl, fenced } = story.workload;
   const { grants, needs } = ARRANGEMENTS[topology];
   const traits = lock.customLock?.traits;
-  const hasSessions = clientsOf(topology)?.sessions === true;
-  const expires = lock.lease && !traits?.leaseInValue;
+  const { application, log } = traits?.service ?? {};
+  // The lease of an application is measured, whatever its servers offer.
+  const hasSessions = !application && clientsOf(topology)?.sessions === true;
+  const expires = application ? typeof traits?.ownTtl === 'number' : lock.lease && !traits?.leaseInValue;
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
-  const isUnseen = !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
+  const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
   return {
     type: 'begin',
     version: HISTORY_VERSION,
@@ -54,11 +56,12 @@ export const beginLineOf = (
     contenders: askerNames(story.workload),
     ...(isSelfDriven(traits) && { work: true }),
     ...(traits?.service && { witness: witnessOf(traits.service) }),
-    ...((traits?.jobLock !== undefined || traits?.service) && { lockPer: traits.isQueue ? 'job' : 'key' }),
+    ...(application && { application: { interval: application.interval, ...(log?.leader && { leads: true }) } }),
+    ...((traits?.jobLock !== undefined || (traits?.service && !application)) && { lockPer: traits.isQueue ? 'job' : 'key' }),
     ...(traits?.jobLock === null && { unwatched: true }),
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),
-    ...(lock.customLock && hasHiddenLease(lock.customLock) && { askedTtl: ttl }),
+    ...(lock.customLock && !application && hasHiddenLease(lock.customLock) && { askedTtl: ttl }),
     nodes,
     expectation,
     ...(reference && { reference }),

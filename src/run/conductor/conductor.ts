@@ -147,7 +147,15 @@ export class Conductor implements Disposable {
     );
 
     progress.doing('contenders connecting');
-    const serviceOptions = { story, history: this.#history, contenders, tap: bed.tap, logs: this.#options.folder.logs, signal };
+    const serviceOptions = {
+      story,
+      history: this.#history,
+      contenders,
+      addresses: bed.work,
+      tap: bed.tap,
+      logs: this.#options.folder.logs,
+      signal,
+    };
     using service = await openServiceRun(plan.lock.customLock, serviceOptions);
     await bed.assign(this.#taskOn(cluster));
     const stage = await service?.stage();

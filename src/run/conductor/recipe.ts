@@ -22,12 +22,35 @@ const VERSION = 1;
 const COMPOSE_FILE = 'docker-compose.yml';
 
 const texts = z.array(z.string());
-const serviceOptions = z.object({ load: z.string(), key: z.string(), enter: texts, exit: texts }).partial();
+const serviceOptions = z
+  .object({ load: z.string(), key: z.string(), enter: texts, exit: texts, call: z.string(), callKey: z.string(), callAnswer: z.string() })
+  .partial();
+const flag = z.literal(true).optional();
 const service = z.object({
   hasOwnWork: z.boolean(),
   busiestKey: z.string().optional(),
-  locks: z.object({ pattern: z.string(), acquires: texts.optional(), releases: texts }).optional(),
-  log: z.object({ sample: texts, prefix: z.string(), suffix: z.string(), outlastsRelease: z.literal(true).optional() }).optional(),
+  locks: z.object({ pattern: z.string(), parts: z.array(z.number()).optional(), acquires: texts.optional(), releases: texts }).optional(),
+  log: z
+    .object({
+      sample: texts,
+      prefix: z.string(),
+      suffix: z.string(),
+      outlastsRelease: flag,
+      usualHold: z.number().optional(),
+      leader: z.enum(['repeating', 'silent']).optional(),
+    })
+    .optional(),
+  callsWork: flag,
+  application: z
+    .object({
+      interval: z.number(),
+      takeover: z.number().nullish(),
+      takesTurns: flag,
+      runsOnce: flag,
+      worksOnce: flag,
+      hangsUpAfter: z.number().optional(),
+    })
+    .optional(),
 });
 const source = z.union([
   z.object({

@@ -46,6 +46,7 @@ export const awaitRecovery = async ({
   const { grants, within, unhealed } = wanted;
   watch.mark();
   contenders.recover();
+  if (grants === 0) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
   const awaitGrants = async (from: Millis, until: Millis): Promise<boolean> => {
     // Each wait sees all events since the mark.

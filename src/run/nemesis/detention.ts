@@ -27,6 +27,14 @@ export interface DetentionOptions {
   readonly reportUntested: (step: string, why: string) => void;
 }
 
+/** Keeps holders inside for the nemesis. Only a detainer with gates needs the optional calls. */
+export interface Detainer
+  extends Pick<Detention, 'detain' | 'release' | 'releaseAll' | 'ended'>,
+    Partial<Pick<Detention, 'see' | 'prepare' | 'cancel' | 'stopClosingGates' | 'watchHolder'>> {
+  /** The `enter` of a holder that is inside already, and triggers this step. */
+  presentHolder?(step: Step): HistoryEvent | undefined;
+}
+
 export class Detention {
   readonly #options: DetentionOptions;
   readonly #holdObserver: HoldObserver;

@@ -21,7 +21,7 @@ import type { ContenderControl } from '../faults/contender-control.ts';
 import type { AimableFault, AimedFault, FaultContext, Proof } from '../faults/fault.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Companions } from './companions.ts';
-import { Detention } from './detention.ts';
+import { type Detainer, Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
 import { LateFaults } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
@@ -43,6 +43,8 @@ export interface NemesisOptions {
   readonly contenders: ContenderControl;
   readonly tap: TapControl;
   readonly watch: Watch;
+  /** Replaces the exit gates of the contenders. */
+  readonly detainer?: Detainer;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
   readonly clock: Clock;
@@ -68,7 +70,7 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #acquireGates: AcquireGates;
   readonly #promotions: Promotions;
-  readonly #detention: Detention;
+  readonly #detention: Detainer;
   readonly #trials: Trials | undefined;
   readonly #companions: Companions;
   /** The healings of faults with a duration (`for`). */
@@ -95,7 +97,7 @@ export class Nemesis {
     this.#companions = new Companions(options, this.#acquireGates);
     this.#promotions = new Promotions(options);
     const reportUntested = (step: string, why: string): void => options.log.milestone(step, 'missed', why);
-    this.#detention = new Detention({ ...options, reportUntested }, options.story.workload);
+    this.#detention = options.detainer ?? new Detention({ ...options, reportUntested }, options.story.workload);
     this.#trials = hasTrials(options.story)
       ? new Trials({
           ...options,
@@ -141,12 +143,12 @@ export class Nemesis {
     this.#options.watch.mark();
     this.#refusals = 0;
     this.#hasWaited = false;
-    await this.#detention.prepare(step);
+    await this.#detention.prepare?.(step);
   }
 
   #see(event: HistoryEvent): void {
     this.#acquireGates.see(event);
-    this.#detention.see(event);
+    this.#detention.see?.(event);
     this.#companions.see(event);
     this.#lateFaults.see(event);
     this.#trials?.see(event);
@@ -195,7 +197,7 @@ export class Nemesis {
     if (next && armsNextFirst) await this.#arm(next);
     const detained = step.detain?.until === 'done' ? trigger?.writer : undefined;
     // A holder that left before the fault landed has tested nothing.
-    const checkHolderIsInside = detained === undefined ? () => {} : this.#detention.watchHolder(step.name, detained);
+    const checkHolderIsInside = (detained !== undefined && this.#detention.watchHolder?.(step.name, detained)) || (() => {});
     const done = await this.#act(step, step.limit ?? DEFAULT_LIMIT, checkHolderIsInside, trigger);
     if (next && !armsNextFirst) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
@@ -218,8 +220,10 @@ export class Nemesis {
       atGate: this.#acquireGates.waiting,
     };
     const entersBefore = this.#enters;
-    const trigger = await unlessLate(waitFor(step.when, step.atLatest ?? step.limit ?? DEFAULT_LIMIT, context), 'late', signal);
-    this.#detention.stopClosingGates();
+    const trigger =
+      this.#detention.presentHolder?.(step) ??
+      (await unlessLate(waitFor(step.when, step.atLatest ?? step.limit ?? DEFAULT_LIMIT, context), 'late', signal));
+    this.#detention.stopClosingGates?.();
     if (trigger === 'late') return this.#withoutTrigger(step, this.#enters > entersBefore);
     log.milestone(step.name, 'triggered', trigger ? `${trigger.writer} ${trigger.type}` : 'its moment had come');
     return trigger;
@@ -239,7 +243,7 @@ export class Nemesis {
     }
     if (step.atLatest !== undefined) {
       log.milestone(step.name, 'triggered', `${step.atLatest} ms had passed`);
-      await this.#detention.cancel(step);
+      await this.#detention.cancel?.(step);
       return undefined;
     }
     const key = step.when.on === 'key' ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}` : '';

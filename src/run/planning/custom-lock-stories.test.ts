@@ -33,15 +33,11 @@ describe('an unfit scenario is refused with its reason', () => {
       program({}, 'independent'),
       /^client-clock-jump has the fault step-contender-clock, which would hit the contender/,
     ],
-    ['cut-off-briefly', module(), /^cut-off-briefly needs a module with `extend`, so that the test controls each renewal/],
-    [
-      'cut-off-holder',
-      program({ jobDuration: 2_000 }),
-      /^cut-off-holder needs a module with `extend`, so that the test controls each renewal/,
-    ],
+    ['cut-off-briefly', module(), /^cut-off-briefly needs a lock that renews its lease on request/],
+    ['cut-off-holder', program({ jobDuration: 2_000 }), /^cut-off-holder needs a lock that renews its lease on request/],
     ['ignore-validity', module(), /^ignore-validity tests a holder that works for longer than its lease, not the lock/],
     ['pause-holder-before', program({ leaseInValue: true }), /^pause-holder-before waits for a key to expire/],
-    ['lost-connection', program({ leaseInValue: true }), /^lost-connection needs a module with `extend`/],
+    ['lost-connection', program({ leaseInValue: true }), /^lost-connection needs a lock that renews its lease on request/],
     ['fenced-holder', program(), /gives no fencing token/],
     [
       'node-crash-minority',

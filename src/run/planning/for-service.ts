@@ -47,9 +47,9 @@ export const unfitForService = (story: Story, { traits }: CustomLock): string | 
   const needsLongWork = longestHold(story) > story.workload.ttl || isExtended(story);
   const worksLong = (traits.jobDuration ?? 0) > (fixedLease(traits) ?? Number.POSITIVE_INFINITY);
   if (needsLongWork && !worksLong && !hasFault(story, 'stallsHolder'))
-    return 'needs work that takes longer than the lease, and the holds of this service are shorter';
+    return 'needs work that takes longer than the lease, and the holds of this service are shorter. Let its work request $WORK_URL/KEY';
   if (isExtended(story) && faultsOf(story).length > 0 && hasLease(traits) && !traits.renews)
-    return 'needs a lock that renews its lease, and the preflight saw no renewal';
+    return 'needs a lock that renews its lease, and its holds are too short to show a renewal. Let its work request $WORK_URL/KEY';
   if (!traits.service.log && hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'))
     return 'tests whether a late grant is used, and requests do not show that: let the service log its holds';
   return undefined;

@@ -1,4 +1,6 @@
 /** Messages about the lease of a custom lock: how long scenarios wait for it, and whether `--ttl` and `--work` change it. */
+import { patienceOf } from '../../model/application.ts';
+import { applicationOf } from '../../model/custom-lock.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { isLongWork, longestHold } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
@@ -9,7 +11,9 @@ import { hasFault, leasesAwaited } from './story-steps.ts';
 const LONG: Millis = 60_000;
 const MOSTLY_IDLE: Millis = 20_000;
 
-const leaseTime = ({ scenario, topology, story }: RunPlan): Millis => {
+const leaseTime = ({ scenario, topology, story, lock }: RunPlan): Millis => {
+  const application = applicationOf(lock.customLock?.traits);
+  if (application) return patienceOf(application);
   const original = scenario.stories[topology];
   // If the lock holds, no other contender enters, and the holder is detained for the whole time.
   const detained = story.steps.reduce((sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0), 0);

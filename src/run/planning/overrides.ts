@@ -11,6 +11,8 @@ import { strayNames } from './scenario-file/references.ts';
 type LockOptions = Readonly<Record<string, string>>;
 
 export interface Overrides {
+  /** How a built-in scenario was chosen: by its name, or with all others. Absent for any other scenario. */
+  readonly chosen?: 'by-name' | 'with-all';
   readonly contenders?: number;
   readonly ttl?: Millis;
   /** How long each holder works. */

@@ -1,7 +1,7 @@
 /** Makes a run plan of a scenario and a lock, or refuses the pair before anything starts. */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
-import type { Expectation, Reference } from '../../model/expectation.ts';
+import { type Expectation, holds, type Reference } from '../../model/expectation.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -11,7 +11,8 @@ import { chooseStory } from './choose-story.ts';
 import { withDrawnFaults } from './drawn-faults.ts';
 import { expectationOf, referenceOf } from './expected-outcome.ts';
 import { findByName } from './find-by-name.ts';
-import { checkFit } from './fit/fit.ts';
+import { checkFit, checkServers } from './fit/fit.ts';
+import { type ApplicationStory, applicationStoryOf } from './for-application.ts';
 import { contractOf, forContract, withDeathAtEntry } from './for-contract.ts';
 import { forCustomLock, withNewcomer, withRequestedLease } from './for-custom-lock.ts';
 import { forServerCount } from './for-server-count.ts';
@@ -40,6 +41,8 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   // The story of a replay was adapted to its lock in the first run.
   const isReplay = overrides.reference !== undefined;
   const definition = typeof lockOrName === 'string' ? findByName('lock', lockOrName, LOCKS) : lockOrName;
+  const ofApplication = isReplay ? undefined : applicationStoryOf(scenario, definition, overrides.chosen);
+  if (ofApplication) return planForApplication(scenario, definition, ofApplication, overrides);
   const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
   const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
   // This adapter comes first: it decides whether the story fits.
@@ -67,6 +70,35 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);
   const reference = isReplay ? overrides.reference : referenceOf(original, topology, lock);
   return { scenario, lock, topology, story, expectation, ...(reference && { reference }), lockOptions, needs: needsOf(story) };
+};
+
+/** Its story was written for what the preflight has measured, so it needs no adapter. An application is expected to hold. */
+const planForApplication = (
+  scenario: Scenario,
+  definition: LockDefinition,
+  { topology, story: told }: ApplicationStory,
+  overrides: Overrides,
+): RunPlan => {
+  const lock = { ...definition, ...(definition.customLock && { customLock: { ...definition.customLock, on: topology } }) };
+  checkServers(scenario.name, { story: told, topology, lock, externalServers: overrides.externalServers });
+  const { contract } = lock;
+  const expected: Story = {
+    ...told,
+    workload: { ...told.workload, ...(contract && { contract }) },
+    expect: holds('nothing else is known of it'),
+  };
+  const story = withThresholds(withContenders(expected, overrides.contenders), overrides.thresholds);
+  const reference = referenceOf(told, topology, lock);
+  return {
+    scenario,
+    lock,
+    topology,
+    story,
+    expectation: overrides.expect ?? story.expect,
+    reference,
+    lockOptions: {},
+    needs: needsOf(story),
+  };
 };
 
 const needsOf = (story: Story): RunPlan['needs'] => {

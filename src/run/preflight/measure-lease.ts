@@ -14,14 +14,23 @@ import { type Millis, millis, type Nanos } from '../../model/time.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
-import { checkLinksAreUsed, endHold, FIRST_GRANT, firstEnter, holdAgain, isEnter, reportedTraits, SILENT_WAIT } from './observe-lock.ts';
+import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
+import {
+  endHold,
+  FIRST_GRANT,
+  firstEnter,
+  holdAgain,
+  isEnter,
+  orAsService,
+  reportedTraits,
+  ServiceFound,
+  SILENT_WAIT,
+} from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks, SEMAPHORE_QUESTION } from './second-copy.ts';
-import { checkBytesWereSent, checkUnusedLinks, type LinkUse } from './unused-links.ts';
+import { checkUnusedLinks, type LinkUse } from './unused-links.ts';
 
 export interface OpaqueServerOptions extends PreflightOptions {
-  /** The lease to ask for. */
-  readonly ttl: Millis | undefined;
   /** The stories that will be run, if they fit. Undefined if they are not known yet. */
   readonly stories: readonly Story[] | undefined;
 }
@@ -69,18 +78,22 @@ const defaultLease = ({ stories = [], deployment: { usersServers } }: OpaqueServ
 
 /** Waits for the first hold on servers that have just started. Until they are ready, the program may wait, be refused, or end. */
 const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: string) => void): Promise<void> => {
-  if (await bed.next(FIRST_GRANT, isEnter, SILENT_WAIT)) return;
+  const isEntered = (event: HistoryEvent): boolean => isEnter(event) || bed.hasCalls;
+  if (await bed.next(FIRST_GRANT, isEntered, SILENT_WAIT)) return;
   const lastLine = bed.lastLineOf(FIRST_COPY);
   say(
     `${name} has not got its lock yet. Its servers get ${duration(READINESS_LIMIT)} to become ready.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
   );
-  await bed.next(FIRST_GRANT, isEnter, READINESS_LIMIT - SILENT_WAIT);
+  await bed.next(FIRST_GRANT, isEntered, READINESS_LIMIT - SILENT_WAIT);
 };
 
 export const measureOpaqueLock = async (source: Source, options: OpaqueServerOptions): Promise<CustomLock> => {
-  const { traits, linkUse } = await findTraits(source, options);
-  await checkUnusedLinks(source, linkUse, options);
-  return { source, on: 'other', traits };
+  const measure = async (): Promise<{ customLock: CustomLock }> => {
+    const { traits, linkUse } = await findTraits(source, options);
+    await checkUnusedLinks(source, linkUse, options);
+    return { customLock: { source, on: 'other', traits } };
+  };
+  return (await orAsService(source, 'other', options, measure)).customLock;
 };
 
 const findTraits = async (source: Source, options: OpaqueServerOptions): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
@@ -102,13 +115,10 @@ const findTraits = async (source: Source, options: OpaqueServerOptions): Promise
   const began = bed.now;
   contenders.go();
   if (usersServers?.kind !== 'external') await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
-  const enter = await firstEnter(bed, name, say);
+  const enter = await firstEnter(bed, name, say, source.kind === 'program');
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, options);
-  if (processOf(enter.writer) !== enter.writer)
-    throw new UsageError(`${name} has work of its own, and its lock cannot be seen on a server whose protocol is not known`, {
-      hint: 'Let it print `try` and `enter`: `redlock-chaos init python` writes an example.',
-    });
+  if (processOf(enter.writer) !== enter.writer) throw new ServiceFound();
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
   const { word } = reported;

@@ -5,7 +5,7 @@
 
 import { type Contract, hasOneHolder, isMutex, MUTEX } from '../../model/contract.ts';
 import { type CustomLock, type LockTraits, PREFLIGHT_TTL, type ReportedTraits, type Source } from '../../model/custom-lock.ts';
-import { BypassError, InfrastructureError, UsageError } from '../../model/errors.ts';
+import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
 import { list } from '../../model/phrases.ts';
@@ -15,9 +15,10 @@ import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
+import { checkLinksAreUsed } from './bypass-checks.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
 import { observeJob, unreadableWorkLog } from './observe-job.ts';
-import { actsAsService, LOAD_HINT, observeService } from './observe-service.ts';
+import { actsAsService } from './observe-service.ts';
 import {
   expires,
   hasExpired,
@@ -26,6 +27,7 @@ import {
   keyOfLock,
   leaseOf,
   leaseOfSession,
+  NoKeyError,
   noKeyFound,
   RELEASE_LIMIT,
   releasedBeforeEnter,
@@ -36,6 +38,8 @@ import {
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks, competeForLock, isRefusal } from './second-copy.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
+import { preflightOfService } from './service-preflight.ts';
+import { LOAD_HINT } from './service-refusals.ts';
 
 const HOLD_LIMIT: Millis = 120_000;
 /** A program that does not wait for a line ends its hold within this time. */
@@ -60,13 +64,27 @@ export interface ObservedLock {
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
 export const observeLock = (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> =>
-  observeSource(source, on, options).catch((error: unknown) => {
-    if (error instanceof ServiceFound && source.kind === 'program') return observeSource({ ...source, service: {} }, on, options);
-    throw error;
-  });
+  orAsService(source, on, options, () => observeSource(source, on, options));
 
 /** The program takes locks without saying so. It is started again, as a service. */
-class ServiceFound extends Error {}
+export class ServiceFound extends Error {}
+
+/** Observes a service as such, and anything else with `observe`, which may find out that it is a service too. */
+export const orAsService = async <T>(
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+  observe: () => Promise<T>,
+): Promise<T | ObservedLock> => {
+  if (source.kind === 'program' && source.service) {
+    if (options.confinedOn !== undefined) throw ownWorkOnExternalServers(sourceInWords(source));
+    return preflightOfService(source, on, options);
+  }
+  return observe().catch((error: unknown) => {
+    if (error instanceof ServiceFound && source.kind === 'program') return orAsService({ ...source, service: {} }, on, options, observe);
+    throw error;
+  });
+};
 
 const ownWorkOnExternalServers = (name: string): UsageError =>
   new UsageError(`${name} has work of its own, so its keys are not known, and it cannot run on external servers`);
@@ -74,17 +92,10 @@ const ownWorkOnExternalServers = (name: string): UsageError =>
 const observeSource = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> => {
   const name = sourceInWords(source);
   const isConfined = options.confinedOn !== undefined;
-  const service = source.kind === 'program' ? source.service : undefined;
-  if (service && isConfined) throw ownWorkOnExternalServers(name);
   await using bed = await PreflightBed.open(options);
   try {
     await bed.prepare(source, on, WORKLOAD);
     const { contenders, servers } = bed;
-    if (service) {
-      const traits = await observeService({ contract: options.contract, bed, name, on, options: service, say: options.say });
-      await checkLinksAreUsed(bed, name, options.say);
-      return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
-    }
     const before = await servers.keys();
     await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     contenders.go();
@@ -94,7 +105,9 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     const isSelfDriven = processOf(enter.writer) !== enter.writer;
     if (isSelfDriven) {
       if (isConfined) throw ownWorkOnExternalServers(name);
-      const traits = await observeJob(bed, name, on, enter, options.contract);
+      const traits = await observeJob(bed, name, on, enter, options.contract).catch((error: unknown) => {
+        throw error instanceof NoKeyError ? new ServiceFound() : error;
+      });
       return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
     }
     const broken = options.contract?.reentrant && (await inspectInnerRelease(bed, name, before, enter, options));
@@ -105,26 +118,12 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
       : await inspectSecondHold(bed, name, on, hold, options);
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (cause) {
+    if (bed.hasCalls && !options.signal.aborted) throw new ServiceFound();
     if (!options.signal.aborted) await checkConfined(bed, name); // refused access may have caused the error
     if (cause instanceof InfrastructureError && !cause.message.startsWith(name))
       throw new InfrastructureError(`${name}: ${cause.message}`, { cause });
     throw cause;
   }
-};
-
-/** @throws BypassError if the copy has reached a server past its link */
-export const checkLinksAreUsed = async (
-  { contenders, servers }: PreflightBed,
-  name: string,
-  say: (line: string) => void,
-): Promise<void> => {
-  const connections = await contenders.connections();
-  if (!connections) say('Without lsof, nothing shows whether the lock reaches a server past the link where a fault is.');
-  const node = servers.reachedDirectly(connections?.get(FIRST_COPY));
-  if (node === undefined) return;
-  throw new BypassError(`${name} is connected to ${node}, but not by the address that it was given: no fault would reach it`, {
-    hint: 'Let its client use only the addresses in its environment. Some clients ask servers for the addresses of others: with --server, let each server announce {announce}.',
-  });
 };
 
 /** Must be called during the first hold. @throws UsageError for a mistake in what the program prints */

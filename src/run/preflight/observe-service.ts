@@ -1,148 +1,147 @@
-/** Finds the traits of a service: one copy works without faults, until its requests or its log have shown its lock a few times. */
+/**
+ * Finds the traits of a service. One copy works without faults until a witness has shown its holds. A service whose lock is found among its requests,
+ * and whose copies the test can hold back, is steered through all stories. Any other is an application, and is judged by its work alone.
+ */
 
-import { writeFileSync } from 'node:fs';
-import { Tail } from '../../history/tail.ts';
 import type { Contract } from '../../model/contract.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
-import { processOf } from '../../model/life.ts';
-import { LISTEN, type ServiceOptions, type ServiceTraits } from '../../model/service.ts';
-import { type Millis, millis, type Nanos } from '../../model/time.ts';
-import { can, type TopologyKind } from '../../model/topology.ts';
-import { type KeyUse, keyUsesIn, looksLikeLock } from '../service/lock-discovery.ts';
-import { type SeenLog, seenLogOf, type TimedLine } from '../service/seen-log.ts';
-import { chooseKind, hasSeenEnough, locksInWords, serviceOnRedis } from '../service/service-traits.ts';
-import { openWitness } from '../service/witnesses.ts';
-import { observeJob, unreadableWorkLog } from './observe-job.ts';
-import { FIRST_COPY, type PreflightBed } from './preflight-bed.ts';
+import { duration } from '../../model/phrases.ts';
+import type { ServiceLog, ServiceTraits } from '../../model/service.ts';
+import type { Millis } from '../../model/time.ts';
+import { can } from '../../model/topology.ts';
+import { changesConnection, isHandedOver, keyUsesIn, kindWith, type LockKind, looksLikeLock } from '../service/lock-discovery.ts';
+import { type SeenLog, seenLogOf } from '../service/seen-log.ts';
+import { locksInWords, rivalKindsOf, serviceOnRedis, whyNoWitness } from '../service/service-traits.ts';
+import type { ServiceWitness } from '../service/witnesses.ts';
+import { ApplicationExperiments, measuredInWords } from './measure-application.ts';
+import { observeJob } from './observe-job.ts';
+import { NoKeyError } from './observed-keys.ts';
+import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
+import { needsWitness, whichLock } from './service-refusals.ts';
+import { type ServiceContext, type Sighting, watchService } from './watch-service.ts';
 
-const LOOK_INTERVAL: Millis = 200;
-/** A service that takes no lock for this long after it began to listen has no work of its own. */
-const BEFORE_LOAD: Millis = 600;
-const SILENT_WAIT: Millis = 5_000;
-/** Without `--load`, the wait includes the start of the service, and the period of its timers. */
-const LIMITS = { loaded: 15_000, other: 65_000 } as const satisfies Record<string, Millis>;
 const MOST_LINES = 5_000;
+const NEXT_HOLD_LIMIT: Millis = 65_000;
+/** If any copy may release a key, one of so many holds shows that. */
+const [HANDOVER_HOLDS, HANDOVER_LIMIT] = [12, 15_000];
 
-export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
-
-/** Whether a program has taken a lock twice without saying `try`. */
+/** Whether a program has called the work address, has a leader, or has taken a lock twice without saying `try`. */
 export const actsAsService = async (bed: PreflightBed): Promise<boolean> => {
+  if (bed.hasCalls) return true;
   if ((await bed.contenders.traits(FIRST_COPY)).asks) return false;
   if (keyUsesIn(bed.events).filter(looksLikeLock).length > 1) return true;
+  const lines = bed.linesOf(FIRST_COPY).slice(-MOST_LINES);
   const log = await seenLogOf(
-    bed
-      .linesOf(FIRST_COPY)
-      .slice(-MOST_LINES)
-      .map((text) => ({ text, wall: 0 })),
+    lines.map((text) => ({ text, wall: 0 })),
     {},
   );
-  return (log?.holds.length ?? 0) > 1;
+  return log !== undefined && (log.holds.length > 1 || log.isOfLeader);
 };
 
-interface Sighting {
-  readonly uses: readonly KeyUse[];
-  readonly log: SeenLog | undefined;
-  /** When `--load` began. Undefined without it. */
-  readonly loadedAt: Nanos | undefined;
-  /** The lines that the service had printed by then. */
-  readonly linesBeforeLoad: number;
-}
-
-interface ServiceContext {
-  readonly bed: PreflightBed;
-  readonly name: string;
-  readonly on: TopologyKind;
-  readonly options: ServiceOptions;
-  /** What the user says that its lock promises. */
-  readonly contract?: Contract | undefined;
-  readonly say: (line: string) => void;
-}
-
-const lastWords = ({ bed }: ServiceContext, lines: readonly TimedLine[]): string => {
-  const [printed, ofLoad] = [lines.at(-1)?.text.slice(0, 300), bed.lastLineOf(FIRST_COPY)];
-  return `${ofLoad === undefined ? '' : ` ${ofLoad}.`} ${printed === undefined ? 'It printed nothing' : `Its last line: ${printed}`}`;
-};
-
-const noLockFound = (context: ServiceContext, lines: readonly TimedLine[]): UsageError => {
-  const { name, on, options } = context;
-  const isRedis = can(on, 'redis');
-  const what = isRedis ? `took and released no ${options.key === undefined ? 'lock' : `key ${options.key}`}` : 'logged no hold of a lock';
-  const naming = isRedis
-    ? "Does it use REDIS_URL? If its lock is unusual, name its keys: --key 'order:*'."
-    : "Let it log each grant and release with a time, and name unusual messages: --enter 'BEGIN {key}' --exit 'END {key}'.";
-  return new UsageError(`${name} ${what}.${lastWords(context, lines)}`, {
-    hint: options.load === undefined ? `${LOAD_HINT} ${naming}` : naming,
-  });
-};
-
-/** @returns undefined if the service writes the events file @throws UsageError if it shows no lock */
-const watchService = async (context: ServiceContext): Promise<Sighting | undefined> => {
-  const { bed, name, on, options, say } = context;
-  const lines: TimedLine[] = [];
-  writeFileSync(bed.serviceOutput, '', { flag: 'a' });
-  using output = new Tail(bed.serviceOutput);
-  const read = (): void => {
-    for (const text of output.lines()) if (lines.length < MOST_LINES) lines.push({ text, wall: bed.history.clock.wall() });
-  };
-  read();
-  if (options.load !== undefined) await bed.rest(BEFORE_LOAD);
-  read();
-  const [began, linesBeforeLoad] = [bed.now, lines.length];
-  const loadedAt = options.load === undefined ? undefined : began;
-  bed.contenders.go();
-  for (let hasSaid = false; ; ) {
-    if (await bed.next('it to take its lock a few times', ({ type }) => type === 'enter', LOOK_INTERVAL)) return undefined;
-    if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    read();
-    const [uses, log] = [keyUsesIn(bed.events), await seenLogOf(lines, options)];
-    const kind = can(on, 'redis') ? chooseKind(uses, log, options) : undefined;
-    const holds = can(on, 'redis') ? (kind?.uses.length ?? 0) : (log?.holds.length ?? 0);
-    const waited = millis(bed.now - began);
-    const isInHold = bed.events.some(({ type }) => type === 'change');
-    const isOver = waited > (loadedAt === undefined || isInHold ? LIMITS.other : LIMITS.loaded);
-    if (holds > 0 && (isOver || (kind ? hasSeenEnough(kind, began, bed.now) : holds > 1))) return { uses, log, loadedAt, linesBeforeLoad };
-    if (isOver) throw noLockFound(context, lines);
-    if (hasSaid || holds > 0 || waited < SILENT_WAIT) continue;
-    hasSaid = true;
-    say(`${name} has released no lock yet.${lastWords(context, lines)}`);
-  }
-};
-
-/** On other servers than Redis only the log shows the holds. They are observed as the jobs of any self-driven program. */
-const observeByLog = async (context: ServiceContext, { log, loadedAt, linesBeforeLoad }: Sighting): Promise<LockTraits> => {
-  const { bed, name, on, options, say } = context;
-  if (!log || log.flaw !== undefined)
-    throw new UsageError(`only its log shows the holds of ${name} on these servers, and ${log?.flaw}`, {
-      hint: 'Let it write each line at once, with a time in milliseconds.',
+const checkContract = ({ permits, readWrite }: Contract = {}): void => {
+  if (permits || readWrite)
+    throw new UsageError('--permits and --read-write need to know how each holder entered, and its work does not show that', {
+      hint: 'Let it write its holds to REDLOCK_CHAOS_EVENTS, with `permits` or `shared`.',
     });
-  const hasOwnWork = loadedAt === undefined || log.firstLine < linesBeforeLoad;
-  const [busiestKey] = log.holds;
-  const canBeSteered = !hasOwnWork && busiestKey !== undefined && log.holds.every((key) => key === busiestKey);
-  const service: ServiceTraits = { hasOwnWork, ...(canBeSteered && { busiestKey }), log: { sample: log.sample, prefix: '', suffix: '' } };
-  const since = bed.now;
-  using _ = await openWitness({ service, options, history: bed.history, copies: [FIRST_COPY], logs: bed.folder, quorum: 1 });
-  const enter = await bed.next('its next hold', ({ type, at }) => type === 'enter' && at > since, LIMITS.other);
-  if (enter?.type !== 'enter') throw new UsageError(`${name} stopped taking its lock`, { hint: LOAD_HINT });
-  const traits = await observeJob(bed, name, on, enter, context.contract);
-  say(`${name} logs its holds of ${enter.key}, which take about ${traits.jobDuration} ms. Its log is the witness.`);
-  return { ...traits, service };
 };
 
-/** @throws UsageError if the service shows no lock that can be judged */
-export const observeService = async (context: ServiceContext): Promise<LockTraits> => {
-  const { bed, name, on, options, say } = context;
-  if (options.key !== undefined && !can(on, 'redis'))
-    throw new UsageError('--key names keys on Redis', { hint: 'Leave it out: on other servers, the log names the lock.' });
-  const sighting = await watchService(context);
-  if (!sighting) {
-    const enter = bed.events.find((event) => event.type === 'enter' && processOf(event.writer) !== event.writer);
-    if (enter?.type === 'enter') return observeJob(bed, name, on, enter, context.contract);
-    throw new Error('the events file has no `enter`');
+/** @throws WorkIsDone */
+export const observeApplication = async (
+  { bed, name, contract, say, signal, askedTtl }: ServiceContext,
+  { service, witness, worksOnce = false }: { service: ServiceTraits; witness: ServiceWitness; worksOnce?: boolean },
+): Promise<LockTraits> => {
+  checkContract(contract);
+  const { log } = service;
+  const shown = log?.leader ? 'its log shows its leader' : `its log shows holds of ${duration(log?.usualHold ?? 0)}`;
+  if (!worksOnce)
+    say(`${name} is judged by its work: ${log ? shown : service.callsWork ? 'it calls the work address' : 'it writes the events file'}.`);
+  const measured = await new ApplicationExperiments({ bed, witness, service, contract, worksOnce, signal }).measure();
+  for (const line of measuredInWords(measured, service.callsWork)) say(line);
+  const { application, ...lease } = measured;
+  const word = bed.events.find((event) => event.type === 'enter')?.key ?? '';
+  const traits = { word, key: '', extends: false, sameValue: false, fenced: false, askedTtl };
+  return { ...traits, ...lease, ...(contract && { contract }), service: { ...service, application } };
+};
+
+const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean): ServiceLog => ({
+  sample,
+  prefix: '',
+  suffix: '',
+  ...(isLeader ? { leader: repeatsEntry ? 'repeating' : 'silent' } : { usualHold: Math.ceil(usualHold) }),
+});
+
+const unlessNoKey = (error: unknown): undefined => {
+  if (!(error instanceof NoKeyError)) throw error;
+};
+
+/** On other servers than Redis, a service that works only on request can be steered by its load. Undefined if no server shows its lock. */
+const observeSteered = async (context: ServiceContext, service: ServiceTraits): Promise<LockTraits | undefined> => {
+  const { bed, name, on, say } = context;
+  const since = bed.now;
+  const enter = await bed.next('its next hold', ({ type, at }) => type === 'enter' && at > since, NEXT_HOLD_LIMIT);
+  if (enter?.type !== 'enter') return undefined;
+  const traits = await observeJob(bed, name, on, enter, context.contract).catch(unlessNoKey);
+  if (!traits) return undefined;
+  say(`${name} logs its holds of ${enter.key}, which take about ${traits.jobDuration} ms. Its log is the witness.`);
+  return { ...traits, service: { ...service, busiestKey: enter.key } };
+};
+
+const observeByLog = async (context: ServiceContext, { log: seen, loadedAt, linesBeforeLoad, isLeader }: Sighting & { log: SeenLog }) => {
+  const { bed, on, options, contract } = context;
+  const hasOwnWork = loadedAt === undefined || seen.firstLine < linesBeforeLoad;
+  const service: ServiceTraits = { hasOwnWork, log: logOf(seen, isLeader) };
+  using witness = await bed.openWitness(service, options);
+  const hasOneKey = seen.holds.length > 0 && new Set(seen.holds).size === 1;
+  const maySteer = !hasOwnWork && hasOneKey && seen.hasTimes && can(on, 'protocol') && !can(on, 'redis') && !contract?.oncePer;
+  return (maySteer ? await observeSteered(context, service) : undefined) ?? (await observeApplication(context, { service, witness }));
+};
+
+/** Whether one copy takes the key and another releases it, as a sender and a worker do. Only two copies can show that. */
+const isHandedOn = async ({ bed }: ServiceContext, { pattern, uses }: LockKind): Promise<boolean> => {
+  if (!uses.every(changesConnection)) return false;
+  await bed.startCopy(SECOND_COPY);
+  const usesSince = (since: number) => kindWith(pattern, keyUsesIn(bed.events, pattern)).uses.filter(({ from }) => from > since);
+  const joined = await bed.next('a second copy', (event) => event.type === 'request' && event.by !== FIRST_COPY, NEXT_HOLD_LIMIT);
+  const since = joined?.at ?? bed.now;
+  for (let waited = 0; waited < HANDOVER_LIMIT && usesSince(since).length < HANDOVER_HOLDS; waited += 500) {
+    if (usesSince(since).some(isHandedOver)) break;
+    await bed.rest(500, 'a second copy to release the lock');
   }
-  const kind = can(on, 'redis') ? chooseKind(sighting.uses, sighting.log, options) : undefined;
-  if (!kind) return observeByLog(context, sighting);
-  const traits = serviceOnRedis(name, kind, sighting);
+  return usesSince(since).some(isHandedOver);
+};
+
+/** Undefined if the lock's requests cannot steer the service or witness its holds, and its log can. @throws UsageError if nothing can */
+const observeOnRedis = async (context: ServiceContext, kind: LockKind, sighting: Sighting): Promise<LockTraits | undefined> => {
+  const { name, options, contract, say } = context;
+  const traits = serviceOnRedis(kind, sighting);
+  const { log, busiestKey } = traits.service ?? {};
+  const hasLog = sighting.log !== undefined && sighting.log.flaw === undefined && sighting.log.holds.length > 0;
+  if (hasLog && (log ? busiestKey === undefined : options.enter !== undefined)) return undefined;
+  const rivals = log || options.key !== undefined ? [] : rivalKindsOf(kind, sighting.uses);
+  if (rivals.length > 0) throw whichLock(name, [kind, ...rivals]);
+  const handedOn = `takes ${kind.pattern} in one copy and releases it in another, so its requests do not show who is at work`;
+  const reason = whyNoWitness(kind, traits) ?? ((await isHandedOn(context, kind)) ? handedOn : undefined);
+  if (reason !== undefined && hasLog) return undefined;
+  if (reason !== undefined) throw needsWitness(name, reason);
   for (const line of locksInWords(name, kind, traits, sighting)) say(line);
-  return { ...traits, ...(context.contract && { contract: context.contract }) };
+  return { ...traits, ...(contract && { contract }) };
+};
+
+/** `workWitness`: it has recorded the calls to the work address since the copy started. @throws UsageError if the service shows no hold that can be judged */
+export const observeService = async (context: ServiceContext, workWitness: ServiceWitness): Promise<LockTraits> => {
+  const { bed, name, on, options } = context;
+  if (options.key !== undefined && !can(on, 'redis'))
+    throw new UsageError('--key names keys on Redis', { hint: 'Leave it out: on other servers, the work names the lock.' });
+  const sighting = await watchService(context);
+  const { first, loadedAt, kind, log, isLeader } = sighting;
+  if (first) {
+    const hasOwnWork = loadedAt === undefined || first.at < loadedAt;
+    const job = bed.hasCalls || on === 'other' ? undefined : await observeJob(bed, name, on, first, context.contract).catch(unlessNoKey);
+    return job ?? observeApplication(context, { service: { hasOwnWork, ...(bed.hasCalls && { callsWork: true }) }, witness: workWitness });
+  }
+  const traits = kind && !isLeader ? await observeOnRedis(context, kind, sighting) : undefined;
+  if (traits) return traits;
+  if (!log) throw new Error('the service has shown no hold');
+  return observeByLog(context, { ...sighting, log });
 };

@@ -22,9 +22,12 @@ export const timeLeft = (keys: Keys, key: string): Millis => {
 
 export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]?.pttl ?? -1) >= 0;
 
+/** No server shows the lock. A self-driven program is judged by its work then. */
+export class NoKeyError extends UsageError {}
+
 export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
   const { defaultAddress, variable, unseenHint } = clientsOf(on) ?? {};
-  return new UsageError(`${name} reported that it had the lock, but there was no key on any server (${ARRANGEMENTS[on].words})`, {
+  return new NoKeyError(`${name} reported that it had the lock, but there was no key on any server (${ARRANGEMENTS[on].words})`, {
     hint: `Does it use another server, such as ${defaultAddress}? ${variable} has the right address.${unseenHint ? ` ${unseenHint}` : ''}`,
   });
 };

@@ -1,24 +1,26 @@
 /** Runs copies of a custom lock on a test bed without faults, and waits for what they report. */
 
-import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Contract } from '../../model/contract.ts';
-import { blindnessInWords, isBlindness } from '../../model/conversation.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
-import { BlindTapError, InfrastructureError, type RedlockChaosError, TooLateError } from '../../model/errors.ts';
+import { InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { Workload } from '../../model/scenario.ts';
-import { LISTEN, serviceOutputOf } from '../../model/service.ts';
+import { LISTEN, type ServiceOptions, type ServiceTraits, serviceOutputOf } from '../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../model/time.ts';
-import { can, type LockServers, type TopologyKind } from '../../model/topology.ts';
+import type { LockServers, TopologyKind } from '../../model/topology.ts';
 import { CONFINED } from '../../servers/kinds/redis/confined.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
+import type { WorkAddresses } from '../application/work-addresses.ts';
+import { RUNS } from '../conductor/folder.ts';
 import { serversToPlan } from '../planning/cluster-requirements.ts';
+import { openWitness, type ServiceWitness } from '../service/witnesses.ts';
 import { newProject, openRuntime } from '../testbed/choose-mode.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { contenderEnvironment, type Deployment, keyPrefixOf, withUsersServers } from '../testbed/deployment.ts';
@@ -33,6 +35,8 @@ export interface PreflightOptions {
   readonly deployment: Deployment;
   /** Variables that the user passes to the program. */
   readonly environment: Readonly<Record<string, string>>;
+  /** The lease of `--ttl`. */
+  readonly ttl?: Millis | undefined;
   /** What the user says that the lock promises. */
   readonly contract?: Contract | undefined;
   readonly say: (line: string) => void;
@@ -71,7 +75,7 @@ export class PreflightBed implements AsyncDisposable {
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
   #restartsPrograms = false;
-  #tapFailure: RedlockChaosError | undefined;
+  #tapFailure: InfrastructureError | undefined;
   /** The links to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
   /** All lines so far, including the tap's. It takes every key for a key of the lock. */
@@ -114,6 +118,30 @@ export class PreflightBed implements AsyncDisposable {
     return this.#testbed.contenders;
   }
 
+  get work(): WorkAddresses {
+    if (!this.#testbed) throw new Error('not prepared');
+    return this.#testbed.work;
+  }
+
+  /** A copy has called its work address. */
+  get hasCalls(): boolean {
+    return (this.#testbed?.work.seen.size ?? 0) > 0;
+  }
+
+  /** Writes the holds of both copies into the history. */
+  openWitness(service: ServiceTraits, options: ServiceOptions): Promise<ServiceWitness> {
+    const copies = [FIRST_COPY, SECOND_COPY];
+    return openWitness({ service, options, history: this.#history, copies, addresses: this.work, logs: this.#folder, quorum: 1 });
+  }
+
+  /** Copies the output of the copies to a folder that outlives the preflight. @returns that folder */
+  keepLogs(): string {
+    const kept = join(RUNS, 'preflight');
+    rmSync(kept, { recursive: true, force: true });
+    cpSync(this.#folder, kept, { recursive: true, filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path) });
+    return kept;
+  }
+
   get servers(): ServerInspector {
     if (!this.#inspector) throw new Error('not prepared');
     return this.#inspector;
@@ -130,8 +158,8 @@ export class PreflightBed implements AsyncDisposable {
     return (await this.#inspector?.refusedAccess()) ?? [];
   }
 
-  /** Starts the servers and the first copy, which waits for `contenders.go()`. */
-  async prepare(source: Source, on: TopologyKind, workload: Workload): Promise<void> {
+  /** Starts the servers, and after `beforeCopy` the first copy, which waits for `contenders.go()`. */
+  async prepare(source: Source, on: TopologyKind, workload: Workload, beforeCopy?: () => Promise<void>): Promise<void> {
     const { compose, deployment, signal, environment, contract, pool, confinedOn, servers: independent = confinedOn } = this.#options;
     const isConfined = confinedOn !== undefined;
     const { lockName } = this;
@@ -141,12 +169,7 @@ export class PreflightBed implements AsyncDisposable {
       outages: false,
       ...(independent !== undefined && { servers: { independent } }),
     };
-    // On Redis, only its requests show the lock of a service.
-    if (source.kind === 'program' && source.service && can(on, 'redis'))
-      this.#history.watch.onEvent((event) => {
-        if (isBlindness(event)) this.#tapFailure ??= new BlindTapError(blindnessInWords(event));
-      });
-    this.#doing('servers starting');
+    this.doing('servers starting');
     const testbed = await Testbed.open({
       runtime: this.#runtime,
       servers: withUsersServers(planCluster(compose, requirements), deployment),
@@ -164,7 +187,7 @@ export class PreflightBed implements AsyncDisposable {
       signal,
       environment: contenderEnvironment(deployment),
       pool,
-      doing: (text) => this.#doing(text),
+      doing: (text) => this.doing(text),
       logs: this.#folder,
       clockSteps: false,
       mayEnd: (wasAcquiring) => this.#restartsPrograms || (wasAcquiring && this.#wasAcquired),
@@ -178,8 +201,9 @@ export class PreflightBed implements AsyncDisposable {
       const servers = cluster.serversFor(name);
       return { ...servers, nodes: servers.nodes.map((node) => ({ ...node, address: { ...node.address, ...CONFINED } })) };
     };
+    await beforeCopy?.();
     const isLoaded = source.kind === 'program' && source.service?.load?.includes(LISTEN);
-    this.#doing(`waiting for its first copy to ${isLoaded ? `listen on ${LISTEN}` : 'start'}`);
+    this.doing(`waiting for its first copy to ${isLoaded ? `listen on ${LISTEN}` : 'start'}`);
     await testbed.assign({
       seed: 'preflight',
       lock: '',
@@ -207,13 +231,14 @@ export class PreflightBed implements AsyncDisposable {
     void this.contenders.restart(SECOND_COPY);
   }
 
-  get history(): LiveHistory {
-    return this.#history;
+  /** Starts a copy of a service, with its load. */
+  async startCopy(copy: string): Promise<void> {
+    await this.contenders.gate(copy, 'acquire', 'open');
+    if (!this.contenders.alive.includes(copy)) void this.contenders.restart(copy);
   }
 
-  /** Has the logs of the copies. */
-  get folder(): string {
-    return this.#folder;
+  get history(): LiveHistory {
+    return this.#history;
   }
 
   /** The file with the output of the first copy, if it is a service. */
@@ -231,13 +256,13 @@ export class PreflightBed implements AsyncDisposable {
     return clockFrom(this.#origin).wall();
   }
 
-  #doing(text: string): void {
+  doing(text: string): void {
     this.#options.doing(`preflight, ${text}`);
   }
 
   /** Waits, unless the command is interrupted. A wait that may be long says `what` it is for. */
   rest(duration: Millis, what?: string): Promise<void> {
-    if (what !== undefined) this.#doing(`waiting for ${what}`);
+    if (what !== undefined) this.doing(`waiting for ${what}`);
     return pause(duration, this.#options.signal);
   }
 
@@ -252,7 +277,7 @@ export class PreflightBed implements AsyncDisposable {
    * @throws InfrastructureError if a program has ended by itself
    */
   async next(what: string, matches: (event: HistoryEvent) => boolean, limit: Millis): Promise<HistoryEvent | undefined> {
-    this.#doing(`waiting for ${what}`);
+    this.doing(`waiting for ${what}`);
     const done = new AbortController();
     const signal = AbortSignal.any([this.#options.signal, done.signal]);
     const event = this.#history.watch.next(matches, limit, signal);

@@ -1,26 +1,17 @@
 /** Finds a lock that reaches its servers past its links, by the bytes that the links have carried. Unlike a look at its sockets, this misses no short connection. */
 import type { Source } from '../../model/custom-lock.ts';
-import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import type { Workload } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
+import { checkBytesWereSent } from './bypass-checks.ts';
 import { endHold, isEnter } from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
 /** A copy gets this long for a grant, and twice the time that it took before. */
 const GRANT_MARGIN: Millis = 2_000;
 const HOLD_LIMIT: Millis = 60_000;
-
-/** Must be called after a grant. @throws BypassError */
-export const checkBytesWereSent = ({ usedServers, blocked }: PreflightBed, name: string, { environment }: PreflightOptions): void => {
-  if (usedServers.size > 0) return;
-  const closed = blocked.size === 0 ? '' : ` while its links to ${list([...blocked])} were closed, and`;
-  throw new BypassError(`${name} got its lock${closed} without sending a byte over a link: no fault would reach it`, {
-    hint: `Does it read ${list(Object.keys(environment)) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
-  });
-};
 
 /** What the first preflight has seen. */
 export interface LinkUse {

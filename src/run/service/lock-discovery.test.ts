@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { keyUsesIn, patternOf } from './lock-discovery.ts';
-import { chooseKind, serviceOnRedis } from './service-traits.ts';
+import { isHandedOver, keyUsesIn, patternOf } from './lock-discovery.ts';
+import { chooseKind, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
 import { TapLines } from './tap-lines.fixture.ts';
 
 const traitsOf = ({ events }: TapLines, key?: string) => {
-  const uses = keyUsesIn(events);
+  const uses = keyUsesIn(events, key);
   const kind = chooseKind(uses, undefined, key === undefined ? {} : { key });
-  return kind && serviceOnRedis('shop', kind, { uses, log: undefined, loadedAt: undefined });
+  return kind && serviceOnRedis(kind, { uses, log: undefined, loadedAt: undefined });
 };
 
 const withOtherKeys = (): TapLines =>
@@ -25,7 +25,12 @@ const withOtherKeys = (): TapLines =>
 
 it('takes no cache, session, rate limit or job for a lock, unless --key names it', () => {
   expect(traitsOf(withOtherKeys())).toBeUndefined();
-  expect(traitsOf(withOtherKeys(), 'cache:*')?.service?.locks).toEqual({ pattern: 'cache:*', releases: ['DEL'] });
+  expect(traitsOf(withOtherKeys(), 'cache:*')?.service?.locks).toEqual({
+    pattern: 'cache:*',
+    parts: [2],
+    acquires: ['SET'],
+    releases: ['DEL'],
+  });
 });
 
 it('finds the keys, the lease, the release and the key that comes again', () => {
@@ -57,7 +62,9 @@ it('finds one holder at a time if a release overtakes an earlier request of anot
 
 it('refuses a semaphore', () => {
   const lines = new TapLines().calls('c1', 'script 444444', 'api', { what: 'created', entry: 'x', command: 'ZADD api', ttl: 1_000 });
-  expect(() => traitsOf(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }))).toThrow('as a semaphore');
+  const kind = chooseKind(keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events), undefined, {});
+  const traits = traitsOf(lines);
+  expect(kind && traits && whyNoWitness(kind, traits)).toContain('as a semaphore');
 });
 
 it.each([
@@ -69,4 +76,26 @@ it.each([
   [['a:b', 'a:b:c'], 'a:b*'],
 ])('names %j as %s', (keys, pattern) => {
   expect(patternOf(keys)).toBe(pattern);
+});
+
+it('does not take the version in a prefix for an ID', () => {
+  expect([[':1:order:7'], [':1:order:7', ':1:order:8']].map(patternOf)).toEqual([':1:order:*', ':1:order:*']);
+});
+
+it('finds a second lock that the user may mean, and no brief one', () => {
+  const lines = new TapLines().takes('c1', 'order:7').wait(200).releases('c1', 'order:7').takes('c1', 'mutex').releases('c1', 'mutex');
+  const uses = keyUsesIn(lines.takes('c1', 'stock:1').wait(100).releases('c1', 'stock:1').events);
+  const kind = chooseKind(uses, undefined, {});
+  expect(kind && rivalKindsOf(kind, uses).map(({ pattern }) => pattern)).toEqual(['stock:*']);
+});
+
+it('sees that another copy has released a key', () => {
+  const lines = new TapLines()
+    .takes('c1', 'job:7')
+    .wait(100)
+    .releases('c2', 'job:7')
+    .takes('c1', 'job:7')
+    .wait(100)
+    .releases('c1', 'job:7');
+  expect(keyUsesIn(lines.events).map(isHandedOver)).toEqual([true, false]);
 });

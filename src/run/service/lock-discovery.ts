@@ -3,15 +3,15 @@
  * removes or tries to. A cache is written without a condition, a session is overwritten, and a rate limit is left to expire.
  */
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { keysIn, matchesPattern, namesKey } from '../../model/service.ts';
+import { countParts, keysIn, matchesPattern, partsOf } from '../../model/service.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 
 type Request = EventOf<'request'>;
 
-const CONDITIONAL = /\bNX\b|SETNX/;
+const CONDITIONAL = /\bF?NX\b|SETNX/;
 /** These may have a condition. Queues keep their data with them too, but without a lease. */
 const COMPOUND = /^(?:script|function|EXEC)\b/;
-const MAY_REMOVE = /^(?:DEL|DELEX|UNLINK|script|function)\b/;
+const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
 /** The requests of one release, or of one grant, follow each other within this time. */
 const ONE_OPERATION: Nanos = nanos(50);
 
@@ -71,8 +71,18 @@ const besideTheirRequests = (events: readonly HistoryEvent[], requests: Readonly
   return positioned.toSorted((one, other) => one.at - other.at).map(({ event }) => event);
 };
 
-/** All keys that were created and released in these lines. Of independent servers, the first to have a key counts. */
-export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
+/** A request line has this much of a long key. */
+const SHOWN_LENGTH = 63;
+/** Of open keys that begin alike, a cut word is taken to name the latest. */
+const ALIKE_KEYS = 16;
+
+const mayAcquire = ({ shape }: Request): boolean => CONDITIONAL.test(shape) || COMPOUND.test(shape);
+
+/**
+ * All keys that were created and released in these lines. Of independent servers, the first to have a key counts.
+ * @param pattern keys that count even if their request has no condition
+ */
+export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): KeyUse[] => {
   const requests = new Map(events.flatMap((event) => (event.type === 'request' ? [[event.id, event] as const] : [])));
   const open = new Map<string, OpenUse>();
   const uses: KeyUse[] = [];
@@ -80,10 +90,17 @@ export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
     open.delete(use.created.key);
     uses.push(finished(use, last));
   };
+  const byBeginning = new Map<string, string[]>();
+  const begin = (created: EventOf<'change'>, acquire: Request): void => {
+    const { key } = created;
+    open.set(key, { created, acquire, changes: [], requests: [], hasExpired: false });
+    const beginning = key.slice(0, SHOWN_LENGTH);
+    if (key !== beginning) byBeginning.set(beginning, [...new Set([key, ...(byBeginning.get(beginning) ?? [])])].slice(0, ALIKE_KEYS));
+  };
   const usesNamedIn = (text: string): OpenUse[] =>
-    text.includes('…')
-      ? [...open.values()].filter(({ created }) => namesKey(text, created.key))
-      : keysIn(text).flatMap((word) => open.get(word) ?? []);
+    keysIn(text)
+      .flatMap((word) => (word.endsWith('…') ? (byBeginning.get(word.slice(0, -1)) ?? []) : word))
+      .flatMap((key) => open.get(key) ?? []);
   for (const event of besideTheirRequests(events, requests)) {
     if (event.type === 'request')
       for (const use of usesNamedIn(event.text)) {
@@ -94,9 +111,9 @@ export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
     if (event.type !== 'change' || event.replicated) continue;
     const [use, request] = [open.get(event.key), requests.get(event.request ?? -1)];
     if (use && event.node !== use.created.node) continue;
-    if (event.what === 'created' && request && (!use || use.hasExpired))
-      open.set(event.key, { created: event, acquire: request, changes: [], requests: [], hasExpired: false });
-    else if (use && event.what === 'deleted' && request) finish(use, request);
+    if (event.what === 'created' && request && (!use || use.hasExpired)) {
+      if (mayAcquire(request) || (pattern !== undefined && matchesPattern(pattern, event.key))) begin(event, request);
+    } else if (use && event.what === 'deleted' && request) finish(use, request);
     else if (use && event.what === 'expired') use.hasExpired = true;
     else use?.changes.push(event);
   }
@@ -106,17 +123,14 @@ export const keyUsesIn = (events: readonly HistoryEvent[]): KeyUse[] => {
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
   (CONDITIONAL.test(shape) || (COMPOUND.test(shape) && lease !== undefined)) && !isOverwritten;
 
-const partsOf = (key: string): string[] => key.split(/([:/{}|#.]|(?<=\D)[-_](?=\d))/);
-
-/** `order:*` for `order:7` and `order:12`. A part with a digit varies, even if only one key was seen. */
+/** `order:*` for `order:7` and `order:12`. Of a single key, only the last part with a digit is taken for an ID: `:1:order:*` for `:1:order:7`. */
 export const patternOf = (keys: readonly string[]): string => {
-  const all = keys.map(partsOf);
+  const all = [...new Set(keys)].map(partsOf);
   const [first = []] = all;
-  const fixedParts = (partAt: (parts: readonly string[], index: number) => string | undefined): number => {
-    const varies = (index: number): boolean =>
-      /\d/.test(partAt(first, index) ?? '') || all.some((parts) => partAt(parts, index) !== partAt(first, index));
-    return [...first.keys()].find(varies) ?? first.length;
-  };
+  const id = all.length === 1 ? first.findLastIndex((part) => /\d/.test(part)) : -1;
+  if (id >= 0) return first.with(id, '*').join('');
+  const fixedParts = (partAt: (parts: readonly string[], index: number) => string | undefined): number =>
+    [...first.keys()].find((index) => all.some((parts) => partAt(parts, index) !== partAt(first, index))) ?? first.length;
   const before = fixedParts((parts, index) => parts[index]);
   if (before === first.length) return all.every((parts) => parts.length === before) ? first.join('') : `${first.join('')}*`;
   const after = Math.min(
@@ -132,23 +146,36 @@ export interface LockKind {
   readonly uses: readonly KeyUse[];
 }
 
-const timeHeld = ({ uses }: LockKind): Nanos => uses.reduce((sum, { from, to }) => sum + to - from, 0);
+export const timeHeld = ({ uses }: LockKind): Nanos => uses.reduce((sum, { from, to }) => sum + to - from, 0);
 
-/** Groups uses by their request, their lease and the first part of their key. The kind that was held for the longest time comes first. */
+const nameIn = (key: string): string | undefined => partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
+
+/** Groups uses by their request, their lease, and the first word and the length of their key. The kind that was held for the longest time comes first. */
 export const kindsOf = (uses: readonly KeyUse[]): LockKind[] => {
   const groups = new Map<string, KeyUse[]>();
   for (const use of uses) {
-    const name = [use.acquire.shape, Math.round((use.lease ?? 0) / 500), partsOf(use.key)[0]?.replaceAll(/.*\d.*/g, '')].join(' ');
-    groups.set(name, [...(groups.get(name) ?? []), use]);
+    const name = [use.acquire.shape, Math.round((use.lease ?? 0) / 500), countParts(use.key), nameIn(use.key)].join(' ');
+    groups
+      .set(name, groups.get(name) ?? [])
+      .get(name)
+      ?.push(use);
   }
   const kinds = [...groups.values()].map((group) => ({ pattern: patternOf(group.map(({ key }) => key)), uses: group }));
   return kinds.toSorted((one, other) => timeHeld(other) - timeHeld(one));
 };
 
-export const kindWith = (pattern: string, uses: readonly KeyUse[]): LockKind => ({
-  pattern,
-  uses: uses.filter(({ key }) => matchesPattern(pattern, key)),
-});
+/** A cache may match the pattern too. Only if no key is used as a lock do all of them count. */
+export const kindWith = (pattern: string, uses: readonly KeyUse[]): LockKind => {
+  const matching = uses.filter(({ key }) => matchesPattern(pattern, key));
+  return { pattern, uses: matching.some(looksLikeLock) ? matching.filter(looksLikeLock) : matching };
+};
+
+/** Whether a copy has released a key that another one took. */
+export const isHandedOver = ({ acquire, releases }: KeyUse): boolean => releases.some(({ by }) => by !== acquire.by);
+
+/** Whether another process may have released the key. */
+export const changesConnection = ({ acquire, releases }: KeyUse): boolean =>
+  releases.every(({ connection }) => connection !== acquire.connection);
 
 /** The key with the most uses, their number, and its lead over the next key. */
 export const busiestOf = (uses: readonly KeyUse[]): { readonly key: string; readonly count: number; readonly lead: number } | undefined => {

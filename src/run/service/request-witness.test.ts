@@ -7,7 +7,10 @@ const KEY = 'order:7';
 
 const holdsIn = ({ events }: TapLines, quorum = 1): string[] => {
   const written: string[] = [];
-  const holds = new ServiceHolds({ record: ({ who, type }, { left } = {}) => written.push(`${who} ${left ? 'left' : type}`) > 0 });
+  const holds = new ServiceHolds({
+    note() {},
+    record: ({ who, type }, { left } = {}) => written.push(`${who} ${left ? 'left' : type}`) > 0,
+  });
   const witness = new RequestWitness({ pattern: 'order:*', releases: ['script abc123'] }, quorum, holds);
   for (const event of events) witness.see(event);
   return written;
@@ -45,4 +48,13 @@ it('needs the grants of a majority', () => {
 it('does not add up the votes of failed attempts', () => {
   const lines = new TapLines().takes('c1', KEY).releases('c1', KEY).takes('c1', KEY).releases('c1', KEY);
   expect(holdsIn(lines.on('redis-2').takes('c1', KEY), 2)).toEqual([]);
+});
+
+it('begins no hold with a write of another kind, or of a longer key', () => {
+  const written: string[] = [];
+  const holds = new ServiceHolds({ note() {}, record: ({ key }) => written.push(key) > 0 });
+  const witness = new RequestWitness({ pattern: 'order:*', parts: [2], acquires: ['SET NX'], releases: ['script abc123'] }, 1, holds);
+  const lines = new TapLines().calls('c1', 'SET', 'order:list', { what: 'created' }).takes('c1', 'order:7:customer').takes('c1', KEY);
+  for (const event of lines.events) witness.see(event);
+  expect(written).toEqual([KEY]);
 });

@@ -1,7 +1,7 @@
 /** Finds holds in the tap's lines alone: from the reply that grants a key to the request with which its owner releases it. */
 import { RecentMap } from '../../history/recent-map.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { keysIn, matchesPattern, namesKey, type ServiceLocks } from '../../model/service.ts';
+import { isLockKey, keysIn, namesKey, type ServiceLocks } from '../../model/service.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
@@ -24,10 +24,14 @@ interface Vote {
 export const isRelease = ({ releases }: ServiceLocks, { shape, text }: EventOf<'request'>, key: string): boolean =>
   releases.includes(shape) && namesKey(text, key);
 
+const mayAcquire = ({ acquires }: ServiceLocks, shape: string): boolean => acquires?.includes(shape) ?? true;
+
 export class RequestWitness {
   readonly #locks: ServiceLocks;
   readonly #quorum: number;
   readonly #holds: ServiceHolds;
+  /** The requests that may acquire a key. A write of another kind, such as that of a cache, begins no hold. */
+  readonly #acquires = new RecentMap<number, true>(REQUESTS_REMEMBERED);
   /** When the reply to each request was delivered. */
   readonly #replies = new RecentMap<number, Nanos>(REQUESTS_REMEMBERED);
   /** Votes whose reply has not been delivered, by request. */
@@ -66,7 +70,7 @@ export class RequestWitness {
 
   #changed({ what, node, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
     if (what === 'deleted' || what === 'expired' || what === 'dropped') this.#forgetVotes(key, (vote) => vote.node === node);
-    if (by === undefined || request === undefined || replicated || !matchesPattern(this.#locks.pattern, key)) return;
+    if (by === undefined || request === undefined || replicated || !this.#acquires.has(request) || !isLockKey(this.#locks, key)) return;
     const isTakeover = what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
     const vote = this.#unanswered.get(request);
     const end = ttl === undefined ? Number.POSITIVE_INFINITY : at + nanos(ttl);
@@ -111,7 +115,8 @@ export class RequestWitness {
       );
   }
 
-  #asked({ by, text, at }: EventOf<'request'>): void {
+  #asked({ id, by, shape, text, at }: EventOf<'request'>): void {
+    if (mayAcquire(this.#locks, shape)) this.#acquires.set(id, true);
     for (const hold of this.#holds.of(by)) if (this.#interrupted.has(hold) && namesKey(text, hold.key)) this.#askedAgainAt.set(hold, at);
   }
 

@@ -28,8 +28,13 @@ it('reads the messages that the options name', async () => {
   expect(await seen(format, 0, { enter: ['BEGIN {key}'], exit: ['END {key}'] })).toMatchObject({ holds: HOLDS });
 });
 
-it('is no witness if it is buffered, or has no exact times', async () => {
+it('is no witness if it is buffered', async () => {
   expect((await seen((time, message) => `${time} ${message}`, 1_000))?.flaw).toContain('buffer');
-  expect((await seen((_, message) => message))?.flaw).toContain('no time');
-  expect((await seen((time, message) => `${time.slice(0, 19)} ${message}`))?.flaw).toContain('no time');
+  const inOneBurst = ['acquired', 'releasing'].map((verb) => ({ text: `${verb} lock order:7`, wall: START }));
+  expect((await seenLogOf(inOneBurst, {}))?.flaw).toContain('buffer');
+});
+
+it('dates lines without exact times by when they were read', async () => {
+  for (const format of [(_: string, message: string) => message, (time: string, message: string) => `${time.slice(0, 19)} ${message}`])
+    expect(await seen(format)).toMatchObject({ holds: HOLDS, usualHold: 201, hasTimes: false, flaw: undefined });
 });

@@ -9,19 +9,24 @@ import { type Millis, type Nanos, nanos } from '../../model/time.ts';
 
 /** A line about a hold. */
 export interface LockMessage {
-  /** `releasing` is written before the release, and `released` after it. `finished` may be either. */
-  readonly type: 'enter' | 'releasing' | 'released' | 'finished';
+  /**
+   * `releasing` is written before the release, and `released` after it. `finished` may be either. With `holds` a leader says that it still leads,
+   * and with `outside` a follower that it does not.
+   */
+  readonly type: 'enter' | 'releasing' | 'released' | 'finished' | 'holds' | 'outside';
   readonly key: string;
   readonly who: string;
   /** How long before it was read the line was logged. Undefined if it has no time, or only whole seconds. */
   readonly age: Millis | undefined;
 }
 
+export const isEnd = (type: LockMessage['type']): boolean => type === 'releasing' || type === 'released' || type === 'finished';
+
 /** `wall`: when the line was read. */
 export type MessageReader = (line: string, wall: Millis) => LockMessage | undefined;
 
 /** For a log that does not name its lock. */
-const UNNAMED_LOCK = 'lock';
+export const UNNAMED_LOCK = 'lock';
 
 const COARSEST_TIME: Nanos = nanos(10);
 /** All time zones differ by a multiple of this, so the age of a line follows without its zone and date. */
@@ -33,6 +38,9 @@ const TYPES: Readonly<Record<string, LockMessage['type']>> = {
   exit: 'finished',
   failed: 'finished',
   left: 'released',
+  holds: 'holds',
+  abandon: 'outside',
+  interrupt: 'outside',
 };
 
 const fileOf = (lines: readonly string[]) => {

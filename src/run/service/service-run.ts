@@ -6,8 +6,12 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { faultsOf, hasTrials, type Story } from '../../model/scenario.ts';
 import { isSteered } from '../../model/service.ts';
 import type { TapControl } from '../../model/trap.ts';
+import { applicationStage } from '../application/application-stage.ts';
+import type { WorkAddresses } from '../application/work-addresses.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
+import type { Detainer } from '../nemesis/detention.ts';
 import type { Watch } from '../nemesis/watch.ts';
+import type { Contenders } from '../testbed/contenders.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
 import { Steering } from './steering.ts';
 import { openWitness } from './witnesses.ts';
@@ -17,19 +21,21 @@ export interface Stage {
   readonly key: string;
   readonly contenders: ContenderControl;
   readonly watch: Watch;
+  readonly detainer?: Detainer;
   /** Call it when the contenders begin. */
   go(): Promise<void>;
 }
 
 export interface ServiceRun extends Disposable {
-  /** Resolves when every copy is ready. Undefined if the service is not steered. */
+  /** Resolves when every copy is ready. Undefined if the test cannot direct them. */
   stage(): Promise<Stage | undefined>;
 }
 
 interface ServiceRunOptions {
   readonly story: Story;
   readonly history: LiveHistory & { readonly begin: Begin };
-  readonly contenders: ContenderControl;
+  readonly contenders: Contenders;
+  readonly addresses: WorkAddresses;
   readonly tap: TapControl;
   /** The folder of the copies' output. */
   readonly logs: string;
@@ -39,14 +45,16 @@ interface ServiceRunOptions {
 /** Call it before the copies start. @returns undefined if the lock is no service */
 export const openServiceRun = async (
   customLock: CustomLock | undefined,
-  { story, history, contenders, tap, logs, signal }: ServiceRunOptions,
+  { story, history, contenders, addresses, tap, logs, signal }: ServiceRunOptions,
 ): Promise<ServiceRun | undefined> => {
   const { service, jobDuration: usualHold = 0 } = customLock?.traits ?? {};
   if (!service || customLock?.source.kind !== 'program') return undefined;
   const { begin } = history;
   const { hasOwnWork } = service;
   const options = customLock.source.service ?? {};
-  const witness = await openWitness({ service, options, history, copies: begin.contenders, logs, quorum: grantsNeeded(begin) });
+  const witness = await openWitness({ service, options, history, copies: begin.contenders, addresses, logs, quorum: grantsNeeded(begin) });
+  const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
+  if (service.application) return applicationStage({ service, copies, history, witness, contenders, signal });
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
   const steering = isSteered(service)
     ? new Steering({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })

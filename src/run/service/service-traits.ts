@@ -1,11 +1,20 @@
 /** Derives the traits of a service on Redis from the keys that it was seen to use, and says what was found. */
 import { type LockTraits, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
-import { UsageError } from '../../model/errors.ts';
 import { namingsIn } from '../../model/job-lock.ts';
 import { duration, list } from '../../model/phrases.ts';
-import { namesKey, type ServiceLog, type ServiceOptions } from '../../model/service.ts';
+import { countParts, namesKey, type ServiceLog, type ServiceOptions } from '../../model/service.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
-import { busiestOf, type KeyUse, kindsOf, kindWith, type LockKind, looksLikeLock, mostAtOnce, usualHoldOf } from './lock-discovery.ts';
+import {
+  busiestOf,
+  type KeyUse,
+  kindsOf,
+  kindWith,
+  type LockKind,
+  looksLikeLock,
+  mostAtOnce,
+  timeHeld,
+  usualHoldOf,
+} from './lock-discovery.ts';
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often comes again. */
@@ -41,9 +50,12 @@ const namingOf = ({ holds }: SeenLog, { uses }: LockKind): Pick<ServiceLog, 'pre
 export const chooseKind = (uses: readonly KeyUse[], log: SeenLog | undefined, { key }: ServiceOptions): LockKind | undefined => {
   if (key !== undefined) return [kindWith(key, uses)].find((kind) => kind.uses.length > 0);
   const locks = kindsOf(uses.filter(looksLikeLock));
-  const logged = log && [...locks, ...(locks.length === 0 ? kindsOf(uses) : [])].find((kind) => namingOf(log, kind));
-  return logged ?? locks[0];
+  return (log && locks.find((kind) => namingOf(log, kind))) ?? locks[0];
 };
+
+/** Other locks that are held for so long that the user may mean them. A library's own lock, such as that of a queue, is held for a moment. */
+export const rivalKindsOf = (kind: LockKind, uses: readonly KeyUse[]): LockKind[] =>
+  kindsOf(uses.filter((use) => looksLikeLock(use) && !kind.uses.includes(use))).filter((other) => timeHeld(other) > timeHeld(kind) / 4);
 
 /** `since`: when the service began to work, or to get its load. */
 export const hasSeenEnough = ({ uses }: LockKind, since: Nanos, now: Nanos): boolean => {
@@ -65,30 +77,26 @@ const leaseOf = ({ uses }: LockKind): Pick<LockTraits, 'ownTtl'> => {
 };
 
 const logOf = (kind: LockKind, log: SeenLog | undefined): ServiceLog | undefined => {
-  const naming = log && log.flaw === undefined && log.holds.length > 0 ? namingOf(log, kind) : undefined;
+  const naming = log?.hasTimes && log.flaw === undefined && log.holds.length > 0 ? namingOf(log, kind) : undefined;
   if (!log || !naming) return undefined;
   const outlastsRelease = log.usualHold > usualHoldOf(kind.uses) + LOG_DELAY;
   return { sample: log.sample, ...naming, ...(outlastsRelease && { outlastsRelease }) };
 };
 
-/** @throws UsageError if nothing can witness its holds */
-export const serviceOnRedis = (name: string, kind: LockKind, { log: seenLog, loadedAt }: Sighting): LockTraits => {
-  const { pattern, uses } = kind;
+/** Why the lock that was found cannot show the holds of this service. It follows the service's name. */
+export const whyNoWitness = ({ pattern, uses }: LockKind, { service }: LockTraits): string | undefined => {
   if (uses.some(({ mayBeShared }) => mayBeShared))
-    throw new UsageError(
-      `${name} keeps ${pattern} as a semaphore or a read-write lock does, and requests do not show how many may hold it`,
-      {
-        hint: 'Let it write its holds to REDLOCK_CHAOS_EVENTS, with `permits` or `shared`.',
-      },
-    );
+    return `keeps ${pattern} as a semaphore or a read-write lock does, and requests do not show how many may hold it`;
+  const showsEnd = service?.log !== undefined || (service?.locks?.releases.length ?? 0) > 0;
+  return showsEnd ? undefined : `takes ${pattern}, and its requests do not show when it releases such a key`;
+};
+
+export const serviceOnRedis = (kind: LockKind, { log: seenLog, loadedAt }: Sighting): LockTraits => {
+  const { pattern, uses } = kind;
   const log = logOf(kind, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
   const acquires = [...new Set(uses.map(({ acquire }) => acquire.shape))];
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
-  if (!log && !showsReleases)
-    throw new UsageError(`${name} takes ${pattern}, and its requests do not show when it releases such a key`, {
-      hint: "Let it log the start and end of each hold with a time in milliseconds, and name the messages: --enter 'BEGIN {key}' --exit 'END {key}'.",
-    });
   const busiest = busiestOf(uses.filter(({ from }) => from >= (loadedAt ?? 0)));
   // A queue's script chooses the job, so the request does not name its key.
   const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire.text, key));
@@ -105,7 +113,7 @@ export const serviceOnRedis = (name: string, kind: LockKind, { log: seenLog, loa
     ...(isQueue && { isQueue }),
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
-      locks: { pattern, acquires, releases: showsReleases ? releases : [] },
+      locks: { pattern, parts: [...new Set(uses.map(({ key }) => countParts(key)))], acquires, releases: showsReleases ? releases : [] },
       ...(busiestKey !== undefined && { busiestKey }),
       ...(log && { log }),
     },
@@ -114,7 +122,10 @@ export const serviceOnRedis = (name: string, kind: LockKind, { log: seenLog, loa
 
 const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): string => {
   if (service?.log) return 'Its log is the witness.';
-  const why = log && log.holds.length > 0 ? (log.flaw ?? 'its lines do not name these keys') : undefined;
+  const why =
+    log && log.holds.length > 0
+      ? (log.flaw ?? (log.hasTimes ? 'its lines do not name these keys' : 'its lines have no time in milliseconds'))
+      : undefined;
   return `Its requests are the witness${why === undefined ? '' : `, and not its log: ${why}`}.`;
 };
 

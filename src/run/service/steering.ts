@@ -25,6 +25,8 @@ const IN_FLIGHT: Millis = 15;
 const SPARE_LEASE = 0.1;
 /** The share of a session for which its owner may be silent, wherever it is between two heartbeats. */
 const SESSION_SHARE = 0.3;
+/** A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot prove a shorter overlap. */
+const BESIDE_RIVAL: Millis = 120;
 const REQUESTS_REMEMBERED = 1_000;
 
 export interface SteeringOptions {
@@ -190,6 +192,7 @@ export class Steering implements Disposable {
     if (this.#shown.has(copy) || this.#detained.has(copy)) return;
     const atMost = this.#exitGates.get(copy);
     if (atMost !== undefined && !(await this.#detain(copy, writer, atMost))) return;
+    if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) await pause(BESIDE_RIVAL);
     this.#shown.set(copy, op);
     this.#showAs(copy, { type: 'ok', op, f: 'acquire', key });
     this.#showAs(copy, { type: 'enter', op, key });

@@ -43,7 +43,7 @@ export class LiveHistory implements Disposable {
   }
 
   /** Takes the holds that other witnesses find. */
-  get workLog(): Pick<WorkLog, 'record'> {
+  get workLog(): Pick<WorkLog, 'record' | 'note' | 'inside'> {
     if (!this.#work) throw new Error('this history has no work log');
     return this.#work;
   }

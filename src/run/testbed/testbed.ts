@@ -10,6 +10,7 @@ import { openTap, startTapThread } from '../../servers/open-tap.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
+import { WorkAddresses } from '../application/work-addresses.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import type { LiveHistory } from './live-history.ts';
@@ -47,6 +48,7 @@ export class Testbed implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
   readonly tap: Tap;
+  readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
   readonly #resources: CopyResources | undefined;
 
@@ -100,9 +102,12 @@ export class Testbed implements AsyncDisposable {
     const mayStay = pool !== undefined && !clockSteps && customLock?.source.kind !== 'module';
     const copies = new Map<string, CopyAssignment | undefined>();
     for (const name of this.#options.tap.contenders) copies.set(name, await this.#resources?.create(name));
+    if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
       const copy = copies.get(name);
-      return customLock && copy ? { customLock: { ...customLock, copy } } : {};
+      return customLock && copy
+        ? { customLock: { ...customLock, copy, environment: { ...this.work.variablesOf(name), ...customLock.environment } } }
+        : {};
     };
     return this.contenders.assign(
       (name, incarnation) => ({
@@ -124,6 +129,7 @@ export class Testbed implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.contenders[Symbol.asyncDispose]();
+    this.work[Symbol.dispose]();
     await this.tap[Symbol.asyncDispose]();
     await this.cluster[Symbol.asyncDispose]();
     this.#resources?.[Symbol.dispose]();

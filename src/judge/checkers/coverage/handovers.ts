@@ -10,6 +10,8 @@ import type { Nanos } from '../../../model/time.ts';
 /** A key that comes again after so many others is no handover: nobody has waited for it. */
 const KEYS_REMEMBERED = 10_000;
 
+const FIRST_KEYS = 10;
+
 export interface KeyHolders {
   readonly key: string;
   readonly copies: Set<string>;
@@ -19,6 +21,8 @@ export interface KeyHolders {
 
 export class Handovers {
   readonly #keys = new RecentMap<string, KeyHolders>(KEYS_REMEMBERED);
+  /** The first keys of each copy. */
+  readonly #keysOfCopy = new Map<string, string[]>();
   #all = 0;
   #prompt = 0;
   /** Some copy has held the same key twice. */
@@ -31,9 +35,16 @@ export class Handovers {
     return this.#hasRepeats || 2 * this.#prompt >= this.#all ? this.#prompt : 0;
   }
 
+  /** The key of each copy, if every copy has repeated one key and used no other. */
+  get ownKeys(): string[] {
+    const keys = [...this.#keysOfCopy.values()];
+    return keys.every((own) => own.length > 1 && own.every((key) => key === own[0])) ? keys.flatMap((own) => own.slice(0, 1)) : [];
+  }
+
   /** @returns whether this copy had waited for the previous holder */
   entered({ writer, key, at }: EventOf<'enter'>): boolean {
     const copy = processOf(writer);
+    this.#keysOfCopy.set(copy, [...(this.#keysOfCopy.get(copy) ?? []), key].slice(0, FIRST_KEYS));
     const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
     const { last, copies } = holders;
     const isHandover = last !== undefined && last.copy !== copy;

@@ -140,6 +140,9 @@ export class WorkCoverage implements Checker {
     const shared = this.#handovers.mostShared;
     if (shared)
       return `${shared.key} was done ${shared.holds} times, by ${list([...shared.copies].toSorted())} in turn. No copy was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, give that period, such as --once-per 2s.`;
+    const { ownKeys } = this.#handovers;
+    if (this.#run.begin.witness && ownKeys.length > 1 && ownKeys.length <= this.#run.begin.contenders.length)
+      return `Each copy took a key of its own, again and again: ${list(ownKeys)}. If they got the same request, that is probably a bug: the key must not depend on the process.`;
     return this.#run.begin.lockPer === 'key'
       ? 'No two copies ever wanted the same key, so nothing was tested. Let them work on fewer keys.'
       : 'Only one copy was at work at a time, and no two had the same lock, so nothing was tested.';

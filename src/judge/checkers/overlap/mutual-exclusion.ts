@@ -10,13 +10,14 @@ import type { Checker, Handlers } from '../checker.ts';
 import { DeferredJudgement } from '../deferred-judgement.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
+import { isOfSlowStart } from './application-overlaps.ts';
 import { type Crowd, CrowdTracker, decidingPair, type OverlapKind } from './crowd-tracker.ts';
 import { FreePeriods } from './free-periods.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
 import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
 import { type HoldPair, type MorePairs, OverlapTracker } from './overlap-tracker.ts';
 import { OverrunExcuses } from './overrun-excuses.ts';
-import { isWitnessed } from './service-overlaps.ts';
+import { isLongEnough, isWitnessed } from './service-overlaps.ts';
 
 /** A moved wall clock is recorded at most this much later. */
 const CLOCK_CHECK_DELAY: Nanos = nanos(1_000);
@@ -142,7 +143,7 @@ export class MutualExclusion implements Checker {
   }
 
   #kindOf(pair: HoldPair): OverlapKind {
-    return pair.inside.certainLine > pair.entering.enterLine ? this.#classOf(pair) : 'indeterminate';
+    return isLongEnough(pair, this.#run) ? this.#classOf(pair) : 'indeterminate';
   }
 
   #classOf({ inside, entering }: HoldPair): OverlapClass {
@@ -158,6 +159,8 @@ export class MutualExclusion implements Checker {
 
   /** An excused overlap makes the run inconclusive, unless the test's own fault must lead to it. */
   #leavesDoubt(kind: OverlapKind, holds: readonly Hold[]): boolean {
+    // The story begins after the start.
+    if (holds.every((hold) => hold.enterAt < this.#run.readyAt) && holds.some((hold) => isOfSlowStart(hold, this.#run))) return false;
     // A death is always recorded after the lock that it frees can be granted again.
     if (kind === 'indeterminate' && holds.some(hasDied)) return this.#unfinished(holds) !== undefined;
     // A contender that a fault stopped inside its acquire cannot know when it was granted the lock.
@@ -179,6 +182,8 @@ export class MutualExclusion implements Checker {
         if (unfinished && this.#run.lock.evidence !== 'self-driven')
           return `${unfinished.contender} entered in line ${unfinished.enterLine}, and no line says that it left or died: add that line if it was lost`;
         if (unfinished) return `${unfinished.contender} never reported that it had finished`;
+        if (this.#run.begin.witness && holds.every(({ certainLine, endLine }) => certainLine === endLine))
+          return 'it is so short that a late line could explain it';
         return holds.some(hasDied)
           ? 'it lies between the last certain moment of a dead holder and its recorded death'
           : 'one of them had left by itself, nobody knows when';

@@ -10,6 +10,7 @@ import type { OverlapClass } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import { serverFreezes } from '../hold-ups.ts';
+import { classOfApplication } from './application-overlaps.ts';
 import type { FreePeriods } from './free-periods.ts';
 import { classOfSelfDriven, classOfUnseen } from './inferred-class.ts';
 import { classOfService } from './service-overlaps.ts';
@@ -59,7 +60,8 @@ const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => 
 export const CLASSIFIERS: Readonly<Record<Evidence, Classifier>> = {
   grants: classByGrants,
   unseen: classOfUnseen,
-  'self-driven': (earlier, later, run) => (run.begin.witness ? classOfService : classOfSelfDriven)(earlier, later, run),
+  'self-driven': (earlier, later, run) =>
+    (run.begin.application ? classOfApplication : run.begin.witness ? classOfService : classOfSelfDriven)(earlier, later, run),
 };
 
 /**

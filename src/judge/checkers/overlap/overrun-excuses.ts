@@ -8,6 +8,7 @@ import { duration } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 import { metFault } from '../hold-ups.ts';
+import { excuseOfApplication } from './application-overlaps.ts';
 import type { FreePeriods } from './free-periods.ts';
 import { excuseOfService } from './service-overlaps.ts';
 
@@ -63,6 +64,7 @@ export class OverrunExcuses {
   of(earlier: Hold, later: Hold): string | undefined {
     const overlong = this.#overlongFault(earlier, later.enterAt);
     if (overlong !== undefined) return overlong;
+    if (this.#run.begin.application) return excuseOfApplication(earlier, later, this.#run);
     if (this.#run.begin.witness) return excuseOfService(earlier, later, this.#run);
     // A fault that held the holder up is what the scenario tests. The class of a self-driven program's overlap has ruled out its pauses.
     if (this.#run.lock.evidence === 'self-driven' || metFault(earlier, this.#run)) return undefined;

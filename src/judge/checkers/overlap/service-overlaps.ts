@@ -12,25 +12,30 @@ import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
 import type { HoldPair } from './overlap-tracker.ts';
 
-/** A line may be logged this long after what it reports. */
-const TOLERANCES: Readonly<Record<Witness, Nanos>> = { log: nanos(50), requests: 0 };
+/** A line may be logged this long after what it reports. Other witnesses write their lines in order. */
+const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: nanos(50), requests: 0 };
 /** A change is dated when it is reported, so a lease ends up to this much earlier than it seems. */
 export const CHANGE_TOLERANCE: Nanos = nanos(100);
 /** Shorter pauses are not recorded. */
 const UNRECORDED: Nanos = nanos(50);
 
 /**
- * Whether two holds that overlap in the file must be judged. A hold without a known end usually lacks only a release that could not be sent. It leaves a
- * doubt where the test stopped its copy in order to see that end.
+ * Whether two holds that overlap in the file must be judged. A hold without a known end usually lacks only a release that could not be sent, and
+ * a very short overlap only a late line. Either leaves a doubt where the test held the copy up in order to see that overlap.
  */
-export const isWitnessed = ({ inside, entering }: HoldPair, run: RunState): boolean => {
-  const { witness } = run.begin;
-  if (witness === undefined) return true;
-  if (inside.certainLine <= entering.enterLine) {
-    const stops = faultsHoldingUp(processOf(inside.contender), run).filter(({ kind }) => effectsOf(kind).stallsHolder);
-    return longestOf(stops, inside.enterAt, entering.enterAt) > 0;
-  }
-  return entering.enterAt + TOLERANCES[witness] < inside.certainAt && inside.enterAt + TOLERANCES[witness] < entering.certainAt;
+export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
+  // Jobs of two periods may leave a queue together. The check `once-per` counts them instead.
+  if (run.begin.application && run.contract.oncePer) return false;
+  if (run.begin.witness === undefined || run.begin.witness === 'work' || isLongEnough(pair, run)) return true;
+  const stops = faultsHoldingUp(processOf(pair.inside.contender), run).filter(({ kind }) => effectsOf(kind).stallsHolder);
+  return longestOf(stops, pair.inside.enterAt, pair.entering.enterAt) > 0;
+};
+
+/** Whether the witness proves the overlap. A log does so only if it lasted longer than a line can be late. */
+export const isLongEnough = ({ inside, entering }: HoldPair, { begin: { witness } }: RunState): boolean => {
+  const tolerance = witness && TOLERANCES[witness];
+  if (inside.certainLine <= entering.enterLine) return false;
+  return tolerance === undefined || (entering.enterAt + tolerance < inside.certainAt && inside.enterAt + tolerance < entering.certainAt);
 };
 
 /** The one of the two whose lease had ended when both were inside. */

@@ -51,9 +51,19 @@ export class OncePer implements Checker {
     },
   };
 
+  /**
+   * The job of an application may have waited in a queue, so it may belong to any earlier period that had none. The first job was late too if the
+   * second followed it after more than half a period.
+   */
+  get #firstPeriod(): number {
+    const [first = 0, second = first] = this.#holds.map(({ enterAt }) => enterAt);
+    return this.#periods.numberAt(first) - Number(second - first > nanos(this.#periods.period.length) / 2);
+  }
+
   /** A job that began at the very start of a period, or was held up since, may have been granted in the period before, if that had no job. */
   #jobOf(hold: Hold): Job {
     const { enterAt, enterLine, contender, grant } = hold;
+    if (this.#run.begin.application) return { hold, earliest: this.#firstPeriod, latest: this.#periods.numberAt(enterAt) };
     const since = this.#enteredSince.get(enterLine) ?? enterAt;
     const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
@@ -97,7 +107,8 @@ export class OncePer implements Checker {
    */
   #skipped(jobs: readonly Job[]): Finding[] {
     const [first] = jobs;
-    if (!first) return [];
+    // The job of an application may still be waiting in a queue. A lock that stays blocked fails the recovery.
+    if (!first || this.#run.begin.application) return [];
     // Only a later job or attempt shows that the copies were still running.
     const last = Math.max(jobs.at(-1)?.latest ?? 0, ...this.#refusals.keys());
     const findings: Finding[] = [];

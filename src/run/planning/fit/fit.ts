@@ -7,7 +7,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { hasUnsupportedFault, supportedByServers } from './abilities.ts';
 import { suitableForContract } from './contract.ts';
 import { suitableForCustomLock, suitableForLock, supportedByAskers } from './lock.ts';
-import type { Candidate } from './rule.ts';
+import type { Candidate, Rule } from './rule.ts';
 import { possibleOnUsersServers, possibleWithServerCount, safeOnExternalServers } from './servers.ts';
 
 const RULES = [
@@ -25,8 +25,14 @@ const RULES = [
 export class UnsupportedFaultError extends UsageError {}
 
 /** @throws UsageError with the first objection */
-export const checkFit = (scenario: string, candidate: Candidate): void => {
-  for (const rule of RULES) {
+export const checkFit = (scenario: string, candidate: Candidate): void => check(RULES, scenario, candidate);
+
+/** For a story that was written for its lock. @throws UsageError with the first objection */
+export const checkServers = (scenario: string, candidate: Candidate): void =>
+  check([possibleOnUsersServers, safeOnExternalServers, supportedByServers], scenario, candidate);
+
+const check = (rules: readonly Rule[], scenario: string, candidate: Candidate): void => {
+  for (const rule of rules) {
     const objection = rule(candidate);
     if (!objection) continue;
     const { why, ...hint } = objection;

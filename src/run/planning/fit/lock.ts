@@ -94,7 +94,7 @@ const unfitLease: Check = (story, customLock) => {
   // Without a fault, the story tests whether the lock renews its lease at all.
   if (isExtended(story) && faultsOfSteps(story).length > 0 && !lasts)
     return can(on, 'protocol')
-      ? 'needs a module with `extend`, so that the test controls each renewal'
+      ? 'needs a lock that renews its lease on request: a module with `extend`'
       : 'needs a lock that renews its lease, and yours does not';
   // Stories with an expectation for sessions also fit locks without a lease.
   if (!hasLease(traits) && leasesAwaited(story) > 0 && !story.expectOf?.session)
@@ -124,9 +124,9 @@ const unfitForJobs: Check = (story, { traits }) => {
   // With a lease, a story for sessions waits for the next holder, and not for refusals.
   const isReplaced = (when: Trigger): boolean => hasLease(traits) && story.expectOf?.session !== undefined && countsAnswers(when);
   if (steps.some(({ when }) => when.on === 'event' && !JOB_EVENTS.includes(when.type) && !isReplaced(when)))
-    return 'waits for events that this program does not record';
+    return 'waits for events that this program does not record. Let its work request $WORK_URL/KEY instead';
   if (steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')))
-    return 'decides which contender asks for the lock when, and this program decides that itself';
+    return 'decides which contender asks for the lock when, and this program decides that itself. Let its work request $WORK_URL/KEY instead';
   // The program may still be starting, and the test could not see that.
   if (steps.some(({ when }, index) => when.on === 'previous' && typeof when.plus === 'number' && letsIn(steps[index - 1])))
     return 'gives each contender a moment to ask for the lock, and this program does not record whether it has asked';

@@ -117,11 +117,7 @@ describe('a scenario file', () => {
       'stories.single.workload.roles.c4: there is no contender c4: the workload has 2',
       'stories.single.workload.waiting.0: there is no contender c3: the workload has 2',
     ],
-    [
-      withStory({ recovery: { grants: 0 } }),
-      'stories.single.recovery.grants: must be more than 0',
-      'stories.single.recovery.within: missing',
-    ],
+    [withStory({ recovery: { grants: 0 } }), 'stories.single.recovery.within: missing'],
     [withStep({ when: { on: 'event', type: 'entered' } }), 'stories.single.steps.0.when.type: "entered": not known. Did you mean enter?'],
     [withStep({ when: { on: 'evnt' } }), 'stories.single.steps.0.when.on: "evnt": not known. Did you mean event?'],
     [withStep({ for: 'tll' }), 'stories.single.steps.0.for: "tll": not known. Did you mean ttl?'],

@@ -137,7 +137,11 @@ const detain = z.strictObject({
 const ACTIONS = ['inject', 'await', 'heal', 'let', 'keep', 'trial'] as const;
 
 const recovery = z.strictObject({
-  grants: z.number().int().positive().describe('The number of grants that must follow the healing.'),
+  grants: z
+    .number()
+    .int()
+    .nonnegative()
+    .describe('The number of grants that must follow the healing. 0 for work that does not come again.'),
   within: millis.describe('Milliseconds.'),
   unhealed: z.literal(true).optional().describe('The grants must come while the faults last.'),
 });

@@ -1,0 +1,40 @@
+/** Explains a run of an application by its work alone. */
+
+import { processOf } from '../../model/life.ts';
+import { duration, list, plural, span } from '../../model/phrases.ts';
+import { millis } from '../../model/time.ts';
+import type { CheckResult } from '../../model/verdict.ts';
+import type { Overlap } from '../checkers/hold-findings.ts';
+import type { Narrator } from './narrator.ts';
+import { faultsBefore } from './self-driven.ts';
+
+export const describeApplicationOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
+  const { begin, lock } = narrator.facts.run;
+  const [first, second] = [processOf(inside.contender), processOf(entering.contender)];
+  const later = span(inside.enterAt, entering.enterAt);
+  const evidence =
+    begin.witness === 'work' ? `${first}'s call to the work address was still open` : `By its own lines, ${first} was still inside`;
+  return [
+    begin.application?.leads
+      ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
+      : `${first} began ${inside.key} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${later} later. ${evidence}.`,
+    faultsBefore(entering.enterAt, narrator),
+    ...(lock.session === undefined ? [] : [`In the preflight, its lock ended after about ${duration(millis(lock.session))}.`]),
+  ];
+};
+
+/** `values`: those of the check `coverage`. */
+export const describeApplicationPass = (values: CheckResult['values'], { facts }: Narrator): string[] => {
+  const { holder, end, grants, stayMillis, takeoverMillis } = values;
+  const key = facts.run.begin.application?.leads ? 'the leadership' : values['key'];
+  const faults = facts.faults.map(({ words }) => `"${words}"`);
+  const through = faults.length > 0 ? ` through ${list(faults)}` : '';
+  const stay = duration(Number(stayMillis));
+  const takeover = takeoverMillis === undefined ? '' : ` Another copy took over ${duration(Number(takeoverMillis))} later.`;
+  const sentences = {
+    died: `${holder} died while it held ${key}.${takeover}`,
+    left: `${holder} gave up ${key} after ${stay}${through}, before another copy entered.${takeover}`,
+    finished: `${holder} held ${key} for ${stay}${through}, and no other copy entered meanwhile.`,
+  };
+  return [`${plural(Number(grants), 'hold')}, and no overlap that counts.`, sentences[end as keyof typeof sentences]];
+};

@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import type { Application } from '../../model/application.ts';
+import { askedBy } from '../../model/question.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+import { APPLICATION_STORIES } from './application-stories.ts';
+import { checkStoredScenario } from './scenario-file/check-scenario.ts';
+
+const QUEUE: Application = {
+  callsWork: true,
+  lease: 5_000,
+  takeover: 5_000,
+  renews: true,
+  interval: 500,
+  longestHold: Number.POSITIVE_INFINITY,
+  isLeader: false,
+  period: undefined,
+};
+
+const storiesOf = (application: Application, on: TopologyKind) =>
+  Object.entries(APPLICATION_STORIES).flatMap(([name, tell]) => {
+    const story = tell(application, on);
+    return typeof story === 'object' ? [{ name, story }] : [];
+  });
+
+const questionsOf = (application: Application, on: TopologyKind): Set<string> =>
+  new Set(
+    storiesOf(application, on).flatMap(({ story }) => [askedBy(story, on) ?? []].flat().flatMap((one) => (one.mild ? [] : one.question))),
+  );
+
+it.each(['sentinel', 'postgresql', 'etcd', 'independent'] as const)('asks all eight questions on %s', (on) => {
+  expect(questionsOf(QUEUE, on).size).toBe(8);
+});
+
+it('asks a lock without a lease all but one', () => {
+  expect(questionsOf({ ...QUEUE, lease: undefined, takeover: 200 }, 'postgresql').size).toBe(7);
+});
+
+it('writes stories that a replay can read', () => {
+  const variants = [QUEUE, { ...QUEUE, worksOnce: true as const }, { ...QUEUE, renews: false, takeover: null }];
+  for (const { name, story } of variants.flatMap((application) => storiesOf(application, 'sentinel'))) {
+    const stored = JSON.parse(
+      JSON.stringify({ name, sentence: name, story: name, sources: [], locks: ['app'], stories: { sentinel: story } }),
+    );
+    expect(checkStoredScenario(stored, 'run.json').stories.sentinel?.steps).toEqual(story.steps);
+  }
+});
+
+it('never keeps a holder past a lease that is not renewed, unless that is the test', () => {
+  const kept = storiesOf({ ...QUEUE, renews: false }, 'single').filter(
+    ({ story }) => (story.steps.findLast(({ detain }) => detain)?.detain?.atMost ?? 0) > 4_000,
+  );
+  expect(kept.map(({ name }) => name)).toEqual(['long-work', 'kill-holder', 'pause-holder', 'cut-off-holder']);
+});
+
+it('does not take a timeout of the client for a pass of long work', () => {
+  expect(APPLICATION_STORIES['long-work']?.({ ...QUEUE, hangsUpAfter: 3_000 }, 'single')).toMatch(/gives up its call .* after 3.0 s/);
+});

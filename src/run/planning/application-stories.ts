@@ -1,0 +1,239 @@
+/**
+ * The stories for an application. Its copies work as they please, so each story waits for any holder, keeps it inside, and injects a fault. Then it
+ * watches whether another copy enters. All times follow from what the preflight has measured.
+ */
+import {
+  type Application,
+  certainLeaseOf,
+  endsWithHolder,
+  longWorkOf,
+  patienceOf,
+  TAKEOVER_LIMIT,
+  USUAL_WORK,
+} from '../../model/application.ts';
+import { type Expectation, holds, mayViolate, violates } from '../../model/expectation.ts';
+import { duration } from '../../model/phrases.ts';
+import type { FaultSpec, Step, Story } from '../../model/scenario.ts';
+import { can, type TopologyKind } from '../../model/topology.ts';
+
+/** @returns the reason if the application cannot be asked this, and undefined if the story is for other servers */
+type ForApplication = (application: Application, topology: TopologyKind) => Story | string | undefined;
+
+/** Covers the start of a copy that the story does not wait for, and the proof of a fault. */
+const SLACK = 30_000;
+/** A holder that a log shows must work for this long, or it leaves before a rival can answer a fault of the servers. */
+const USEFUL_HOLD = 1_500;
+/** A longer period is not waited for a third time. */
+const SHORT_PERIOD = 10_000;
+
+const USE_WORK_ADDRESS = 'Let its work call $WORK_URL/KEY, so that the test can keep it inside';
+
+/** How long a holder may be kept without a fault. The test itself must neither outlast a lease that is not renewed, nor the client's timeout. */
+const safeStayOf = (application: Application): number => {
+  const { renews, hangsUpAfter = Number.POSITIVE_INFINITY, period } = application;
+  const stay = renews || period !== undefined ? patienceOf(application) : 0.9 * certainLeaseOf(application);
+  return Math.round(Math.min(stay, 0.8 * hangsUpAfter));
+};
+
+const NOW = { on: 'previous' } as const;
+const after = (time: number) => ({ on: 'previous', plus: time }) as const;
+const RIVAL_ENTERS = { on: 'event', type: 'enter', held: true } as const;
+const keep = (atMost: number) => ({ gate: 'exit', until: 'another-exit', atMost }) as const;
+
+/** A step that begins when any copy is inside. */
+const onHolder = (application: Application, name: string, atMost: number) =>
+  ({ name, when: { on: 'event', type: 'enter' }, limit: patienceOf(application) + SLACK, detain: keep(atMost) }) as const;
+
+/** Ends when a rival enters, or after `time`. */
+const watch = (time: number): Step => ({ name: 'rival', when: RIVAL_ENTERS, atLatest: time, let: [] });
+
+/** The overlap must last long enough for a log to show it. */
+const linger: Step = { name: 'beside', when: after(600), let: [] };
+
+interface Telling {
+  readonly steps: readonly Step[];
+  readonly expect: Expectation;
+  /** The work must go on before the faults are healed. */
+  readonly unhealed?: true;
+  /** The steps whose faults must meet a holder. Default: all. */
+  readonly meeting?: readonly string[];
+  readonly copies?: number;
+}
+
+const story = (application: Application, { steps, expect, unhealed, meeting, copies = 2 }: Telling): Story => {
+  const { lease = certainLeaseOf(application), period, interval, worksOnce, isLeader, longestHold } = application;
+  // A leader's log shows no further grant, and neither does work that is done only once.
+  const isLast = worksOnce || (isLeader && !application.callsWork) || (period ?? interval) > SHORT_PERIOD;
+  const hold = Number.isFinite(longestHold) ? Math.min(longestHold, lease) : USUAL_WORK;
+  return {
+    workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
+    steps,
+    recovery: { grants: isLast ? 0 : 2, within: TAKEOVER_LIMIT + 2 * interval, ...(unhealed && { unhealed }) },
+    coverage: { faultsMeetLiveLock: meeting ?? true },
+    expect,
+  };
+};
+
+/** Why its holder cannot be kept for this long; undefined if it can. */
+const cannotStay = ({ longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application, time: number): string | undefined => {
+  if (hangsUpAfter < time)
+    return `needs work of ${duration(time)}, and the client gives up its call to the work address after ${duration(hangsUpAfter)}. Raise that timeout`;
+  return longestHold < time
+    ? `needs work of ${duration(time)}, and its holds take ${duration(longestHold)}. ${USE_WORK_ADDRESS}`
+    : undefined;
+};
+
+const baseline: ForApplication = (application) => {
+  const { period, interval } = application;
+  const stay = period === undefined ? Math.min(safeStayOf(application), 2 * interval + 2_000) : USUAL_WORK;
+  const steps = [{ ...onHolder(application, 'inside', stay), let: [] }, watch(Math.max(stay, 2_000))];
+  const told = story(application, { steps, expect: holds('there is no fault') });
+  return { ...told, recovery: { ...told.recovery, grants: 2 * told.recovery.grants } };
+};
+
+const longWork: ForApplication = (application) => {
+  const time = longWorkOf(application);
+  const steps = [{ ...onHolder(application, 'inside', time), let: [] }, watch(time), linger];
+  const told = story(application, { steps, expect: holds('its lease is renewed while the work lasts') });
+  return cannotStay(application, time) ?? { ...told, workload: { ...told.workload, hold: [time, time] } };
+};
+
+const killHolder: ForApplication = (application) => {
+  const { takeover } = application;
+  const kill: Step = { ...onHolder(application, 'kill', SLACK), inject: { kind: 'kill-contender', contender: 'the holder' } };
+  const expect = holds('the lock of a dead holder ends by itself');
+  if (takeover !== null) return story(application, { steps: [kill, watch(TAKEOVER_LIMIT + application.interval)], expect, unhealed: true });
+  // The preflight has seen no takeover. Here that becomes a finding.
+  return { ...story(application, { steps: [kill], expect }), recovery: { grants: 1, within: TAKEOVER_LIMIT, unhealed: true } };
+};
+
+/** The holder is held up until a rival has entered, or cannot enter any more. */
+const heldUp = (application: Application, name: string, inject: FaultSpec, expect: Expectation): Story => {
+  const time = patienceOf(application);
+  const back: Step = { name: 'back', when: linger.when, heal: [name] };
+  return story(application, { steps: [{ ...onHolder(application, name, time + SLACK), inject }, watch(time), back], expect });
+};
+
+const pauseHolder: ForApplication = (application) =>
+  heldUp(
+    application,
+    'stop',
+    { kind: 'stop-contender', contender: 'the holder' },
+    violates('mutual-exclusion:overrun', 'a stopped holder cannot know that its lease has ended', 'once-per'),
+  );
+
+const CUT: FaultSpec = { kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' };
+
+const cutOffHolder: ForApplication = (application) =>
+  cannotStay(application, patienceOf(application)) ??
+  heldUp(application, 'cut', CUT, {
+    ...violates('mutual-exclusion:overrun', 'a holder that cannot renew its lease must leave by itself'),
+    avoidable: true,
+  });
+
+const ENDS_WITH_CONNECTION = violates('mutual-exclusion', 'a lock that belongs to a connection ends with it');
+
+/** The holder stays through a fault that is not to end its lock. `before` and `sequel` are the steps around that fault. */
+const undisturbed = (
+  application: Application,
+  fault: Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for?: number },
+  { before = [], sequel = [], ...telling }: Omit<Telling, 'steps'> & { before?: readonly Step[]; sequel?: readonly Step[] },
+): Story => {
+  const stay = safeStayOf(application);
+  const atMost = application.renews && !application.hangsUpAfter ? stay + 2 * SLACK : stay;
+  const steps = [...before, { ...onHolder(application, fault.name, atMost), ...fault }, ...sequel, watch(stay), linger];
+  return story(application, { steps, meeting: [fault.name], ...telling });
+};
+
+const lostConnection: ForApplication = (application) =>
+  cannotStay(application, USEFUL_HOLD) ??
+  undisturbed(
+    application,
+    { name: 'lost', inject: { kind: 'refuse', nodes: 'all', from: 'the holder' }, for: 600 },
+    { expect: endsWithHolder(application) ? ENDS_WITH_CONNECTION : holds('the lock survives the loss of a connection') },
+  );
+
+const latency: ForApplication = (application) => {
+  const slow = { name: 'slow', inject: { kind: 'latency', nodes: 'all', latency: 100, jitter: 40, direction: 'both' } } as const;
+  const stay = safeStayOf(application);
+  const steps = [{ ...slow, when: NOW }, { ...onHolder(application, 'inside', stay), let: [] }, watch(stay)];
+  // Work that is done only once must not begin before the links are slow.
+  if (application.worksOnce) return undisturbed(application, slow, { expect: holds('the lease is longer than the delays') });
+  return story(application, { steps, expect: holds('the lease is longer than the delays'), unhealed: true });
+};
+
+/** The holder leaves in time behind a cut link, so its release arrives when a rival has the lock. A third copy shows whether that frees it. */
+const delayedRelease: ForApplication = (application) => {
+  const { lease, isLeader, worksOnce, period } = application;
+  if (isLeader) return 'delays a release, and a leader does not release its lock';
+  if (worksOnce || period !== undefined) return 'needs work that is done again after a release';
+  if (lease === undefined) return 'needs a lock that ends while its holder is cut off, and no lease was measured';
+  const stay = safeStayOf(application);
+  const steps: Step[] = [
+    { ...onHolder(application, 'cut', SLACK), detain: { gate: 'exit', until: 'done', atMost: SLACK }, inject: CUT },
+    { name: 'back', when: RIVAL_ENTERS, limit: 2 * patienceOf(application), detain: keep(stay), heal: ['cut'] },
+    watch(stay),
+    linger,
+  ];
+  return (
+    cannotStay(application, USEFUL_HOLD) ??
+    story(application, { steps, expect: holds("a release frees only its sender's lock"), copies: 3 })
+  );
+};
+
+/** Servers that agree by consensus keep their locks. All others may lose them, and on a server of an unknown kind nothing says otherwise. */
+const afterLossOfServer = (topology: TopologyKind, why: string, fails: typeof mayViolate = violates): Expectation =>
+  /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology) ? holds('the servers keep their locks on disk') : fails('mutual-exclusion', why);
+
+/** A lost lock repeats scheduled work only if a copy asks later in the same period. */
+const cannotShowLoss = (application: Application): string | undefined =>
+  application.period === undefined
+    ? cannotStay(application, USEFUL_HOLD)
+    : 'needs a copy that asks late in a period, and all timers fire together. Leave out --once-per to test the lock as a mutex';
+
+const crashRestart: ForApplication = (application, topology) => {
+  const nodes = can(topology, 'succession') ? 'primary' : 'all';
+  const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
+  const expect = keepsRows ? holds('PostgreSQL keeps its rows') : afterLossOfServer(topology, 'the server restarted without the lock');
+  const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
+  return cannotShowLoss(application) ?? undisturbed(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect });
+};
+
+const failover: ForApplication = (application, topology) => {
+  if (!can(topology, 'succession') && topology !== 'independent') return undefined;
+  const replicates = can(topology, 'replication');
+  const cut: Step = { name: 'cut', when: NOW, inject: { kind: 'cut-replication' } };
+  // An operator promotes at once: the servers might take longer than a short lease.
+  const takeover: Step = { name: 'takeover', when: NOW, inject: { kind: 'planned-failover' }, limit: SLACK };
+  const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: SLACK };
+  const isRedlock = topology === 'independent';
+  const sequel = isRedlock ? [] : replicates ? [takeover, promotion] : [promotion];
+  const expect = isRedlock ? holds('a majority still has the key') : afterLossOfServer(topology, 'the promoted replica lacks the lock');
+  const crash = { name: 'crash', inject: { kind: 'kill', nodes: isRedlock ? 'minority' : 'primary' } } as const;
+  const before = replicates && !application.worksOnce ? [cut] : [];
+  return cannotShowLoss(application) ?? undisturbed(application, crash, { before, sequel, expect, unhealed: true });
+};
+
+const clockJump: ForApplication = (application, topology) => {
+  if (!can(topology, 'protocol') || topology === 'kubernetes') return undefined;
+  const nodes = can(topology, 'succession') ? 'primary' : topology === 'independent' ? 'majority' : 'all';
+  const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by: 60_000 } } as const;
+  // A holder may renew a lease that has just ended before a rival asks, so one pass says little.
+  const expect = afterLossOfServer(topology, "a lease ends by the server's wall clock", application.renews ? mayViolate : violates);
+  return cannotShowLoss(application) ?? undisturbed(application, jump, { expect, unhealed: true });
+};
+
+/** By the name of their scenario. */
+export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
+  baseline,
+  'long-work': longWork,
+  'kill-holder': killHolder,
+  'pause-holder': pauseHolder,
+  'cut-off-holder': cutOffHolder,
+  'lost-connection': lostConnection,
+  latency,
+  'delayed-release': delayedRelease,
+  'crash-restart': crashRestart,
+  failover,
+  'clock-jump': clockJump,
+};
