@@ -5,6 +5,7 @@ import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, MILESTONES } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
+import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
@@ -56,6 +57,7 @@ const begin = z.object({
   deciding: z.object({ grants: z.enum(['one', 'majority']), needs: z.enum(['one', 'primary', 'majority']) }).optional(),
   infra: z.string(),
   seed: z.string(),
+  asked: z.object({ question: z.enum(QUESTION_IDS), mild: z.literal(true).optional() }).optional(),
   keys: z.array(z.string()),
   contract: contractSchema.optional(),
   ttl: z.number().positive().optional(),

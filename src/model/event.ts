@@ -3,6 +3,7 @@
 import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
 import type { Expectation, Reference } from './expectation.ts';
+import type { Asked } from './question.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
@@ -33,6 +34,8 @@ export interface Begin {
   readonly deciding?: QuorumRule;
   readonly infra: string;
   readonly seed: string;
+  /** The question that the story asks. */
+  readonly asked?: Asked;
   readonly keys: readonly string[];
   /** What the lock promises. Absent for a mutex. */
   readonly contract?: Contract;

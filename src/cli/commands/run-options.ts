@@ -57,7 +57,6 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
       'a variable to pass to your lock; may be repeated. {host}, {port}, {server}, {folder} and {listen} are filled in, also in its command and in NAME=@file',
       variable,
     )
-    .option('--setup <command>', "a shell command that prepares the servers of --on or --server, such as './app migrate'")
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated));
 
 export const addServiceOptions = (command: Command): Command =>
@@ -110,6 +109,7 @@ const addSelectionOptions = (run: Command, scenarioNames: ScenarioNames): Comman
 const addWorkloadOptions = (run: Command): Command =>
   run
     .optionsGroup('The lock and its workload:')
+    .option('--setup <command>', "a shell command that prepares the servers of --on or --server, such as './app migrate'")
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--work <time>', 'how long each holder works, such as 30s (at most 10m)', workTime)
     .option('--contenders <n>', 'how many processes contend', wholeNumber('--contenders'))

@@ -21,7 +21,7 @@ it.each<[Partial<RunFlags>, string[], string]>([
   [{ load: 'curl 127.0.0.1:{listen}' }, ['shop'], 'does not get that port'],
   [{ load: ' ' }, ['shop'], 'names no command'],
   [{ key: '*:*' }, ['shop'], 'a pattern with one *'],
-  [{ load: 'true', server: ['db:1'] }, ['shop'], 'on the servers of --server'],
+  [{ callKey: 'body.id' }, ['shop'], 'no call is named'],
 ])('refuses %j', (flags, command, message) => {
   expect(() => optionsOf(flags, ...command)).toThrow(message);
 });

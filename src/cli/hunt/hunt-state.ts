@@ -3,8 +3,9 @@ import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../model/errors.ts';
+import { RUNS } from '../../model/runs-folder.ts';
 import { topologyInWords } from '../../model/topology.ts';
-import { RUNS, writeIn } from '../../run/conductor/folder.ts';
+import { writeIn } from '../../run/conductor/folder.ts';
 import { tallySchema } from '../../run/hunt/tally.ts';
 
 const schema = z.object({ lock: z.string(), topology: z.string(), seed: z.string(), tally: tallySchema });

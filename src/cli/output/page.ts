@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { messageOf } from '../../model/errors.ts';
-import { RUNS } from '../../run/conductor/folder.ts';
+import { RUNS } from '../../model/runs-folder.ts';
 
 export const OPEN = 'open the HTML report in the browser; without --report html=file it is written to .redlock-chaos/report.html';
 

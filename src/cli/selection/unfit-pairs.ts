@@ -2,8 +2,9 @@
  * Decides whether a scenario and a lock that cannot run together are skipped, or end the command.
  * A pair may turn out unfit when it is planned, when this machine is checked, or while it runs.
  */
+
+import { askedBy } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
-import { askedBy } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { SkippedRun } from '../../report/report.ts';

@@ -5,10 +5,11 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
+import { RUNS } from '../../model/runs-folder.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { SkippedRun } from '../../report/report.ts';
-import { RUNS, writeIn } from '../../run/conductor/folder.ts';
+import { writeIn } from '../../run/conductor/folder.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { readJson } from './read-document.ts';
 

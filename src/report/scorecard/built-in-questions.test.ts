@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
+import { askedBy } from '../../model/asked-by.ts';
 import { grouped } from '../../model/grouped.ts';
-import { askedBy } from '../../model/question.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 
 it('built-in-questions.json has what the stories of the catalogue ask (renew it with -u)', async () => {

@@ -58,7 +58,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
 
      What if
      ! the work outlasts the lease  missing precaution: holders overlap in long-work
-     – the holder dies              not tested: needs --on single
+     – the holder dies              not tested: kill-holder was not selected
      ✗ the holder is paused         bug: a holder's key is removed or changed in late-release
      – the holder is cut off        not tested: needs --on single
      ✗ a request is slow or lost    bug: a holder's key is removed or changed in

@@ -1,7 +1,7 @@
 /** What the nemesis gets for a run of an application: copies that are ready, and a way to keep a holder inside. */
 import { startsWithStory } from '../../model/application.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../model/service.ts';
-import type { ServiceRun } from '../service/service-run.ts';
+import type { ServiceRun } from '../service/stage.ts';
 import type { ServiceWitness } from '../service/witnesses.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';

@@ -1,5 +1,6 @@
 /** The first line of a history. It has everything that judging the rest needs. */
 
+import { askedBy } from '../../model/asked-by.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { hasHiddenLease, isSelfDriven } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
@@ -35,6 +36,7 @@ export const beginLineOf = (
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
+  const asked = askedBy(scenario.stories[topology] ?? story, topology);
   return {
     type: 'begin',
     version: HISTORY_VERSION,
@@ -44,6 +46,7 @@ export const beginLineOf = (
     deciding: { grants, needs },
     infra: infraOf(deployment),
     seed,
+    ...(asked && { asked }),
     keys,
     ...(contract && { contract }),
     ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),

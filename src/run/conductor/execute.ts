@@ -2,7 +2,6 @@
 
 import { checkHistory } from '../../judge/check-history.ts';
 import { BypassError } from '../../model/errors.ts';
-import { askedBy } from '../../model/question.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, millis, type Nanos, newOrigin } from '../../model/time.ts';
@@ -119,7 +118,6 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
   const { phases, versions, images } = conductor.details;
   // The scenario's own story: adapting it to a lock may remove what shows its question.
-  const asked = askedBy(plan.scenario.stories[plan.topology] ?? plan.story, plan.topology);
   const result: RunResult = {
     scenario: plan.scenario.name,
     lock: plan.lock.name,
@@ -127,7 +125,6 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     infra,
     seed,
     ...(trial !== undefined && { trial }),
-    ...(asked && { asked }),
     ...outcomeOf(judged, runErrors, removalErrors, folder.logs),
     phases: [...phases, checks, removal],
     versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },

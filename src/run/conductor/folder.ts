@@ -2,9 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
+import { RUNS } from '../../model/runs-folder.ts';
 import type { Clock } from '../../model/time.ts';
-
-export const RUNS = '.redlock-chaos';
 
 export interface RunFolder {
   readonly path: string;

@@ -21,6 +21,7 @@ export const outcomeOf = (judged: Judged, runErrors: readonly unknown[], removal
 /** The fields of a result that the history alone decides. */
 export const judgedOutcome = (judged: Judged) =>
   ({
+    ...(judged.begin?.asked && { asked: judged.begin.asked }),
     ...(judged.begin?.witness && { witness: judged.begin.witness }),
     verdict: judged.verdict,
     expected: judged.expected,

@@ -15,7 +15,7 @@ import { BypassDetector } from '../nemesis/bypass-detector.ts';
 import { InjectedFaults } from '../nemesis/injected-faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { NemesisLog } from '../nemesis/nemesis-log.ts';
-import type { Stage } from '../service/service-run.ts';
+import type { Stage } from '../service/stage.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { fillPermits } from './fill-permits.ts';
 import { LiveContention } from './live-contention.ts';

@@ -8,28 +8,11 @@ import { isSteered } from '../../model/service.ts';
 import type { TapControl } from '../../model/trap.ts';
 import { applicationStage } from '../application/application-stage.ts';
 import type { WorkAddresses } from '../application/work-addresses.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
-import type { Detainer } from '../nemesis/detention.ts';
-import type { Watch } from '../nemesis/watch.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
+import type { ServiceRun } from './stage.ts';
 import { Steering } from './steering.ts';
 import { openWitness } from './witnesses.ts';
-
-/** The lock and its contenders, as the nemesis is to see them. */
-export interface Stage {
-  readonly key: string;
-  readonly contenders: ContenderControl;
-  readonly watch: Watch;
-  readonly detainer?: Detainer;
-  /** Call it when the contenders begin. */
-  go(): Promise<void>;
-}
-
-export interface ServiceRun extends Disposable {
-  /** Resolves when every copy is ready. Undefined if the test cannot direct them. */
-  stage(): Promise<Stage | undefined>;
-}
 
 interface ServiceRunOptions {
   readonly story: Story;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { askedBy } from './asked-by.ts';
 import { holds } from './expectation.ts';
-import { askedBy } from './question.ts';
 import type { FaultSpec, Step, Story } from './scenario.ts';
 
 const enter = { on: 'event', type: 'enter', by: 'c1' } as const;
