@@ -9,10 +9,15 @@ const story: Story = {
     think: [20, 60],
     retry: [20, 60],
     waiting: ['c2', 'c3'],
-    roles: { c1: { attempts: 1, hold: [2_500, 2_500] } },
+    roles: { c1: { attempts: 1 } },
   },
   steps: [
-    { name: 'rivals', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2', 'c3'] },
+    {
+      name: 'rivals',
+      when: { on: 'event', type: 'enter', by: 'c1' },
+      detain: { gate: 'exit', until: 'another-exit', atMost: 2_500 },
+      let: ['c2', 'c3'],
+    },
     {
       name: 'kill',
       when: { on: 'event', type: 'done', f: 'acquire', by: 'c2' },

@@ -6,7 +6,7 @@ import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import { ClosedConnections } from './closed-connections.ts';
 import { FaultSpans } from './fault-spans.ts';
-import { type HoldChange, Holds } from './holds.ts';
+import { type Hold, type HoldChange, Holds } from './holds.ts';
 import { KeyLeases } from './key-leases.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
@@ -51,6 +51,9 @@ export class RunState {
   readonly killedAtEnd = new Set<string>();
   /** When the copies of an application had all started. */
   readyAt: Nanos = 0;
+  /** For each hold of an application: when a server had last answered its copy. It was granted its lock no later. */
+  readonly answeredBefore = new WeakMap<Hold, Nanos>();
+  readonly #answeredAt = new Map<string, Nanos>();
 
   constructor(begin: Begin = UNKNOWN_RUN) {
     this.begin = begin;
@@ -73,8 +76,14 @@ export class RunState {
     const change = this.holds.observe(event, line);
     if (this.begin.witness) this.leases.observe(event, line, (key) => this.holds.open(key));
     if (this.begin.witness && change?.opened) this.leases.opened(change.opened);
+    if (this.begin.application) this.#followAnswers(event, change?.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;
+  }
+
+  #followAnswers(event: HistoryEvent, opened: Hold | undefined): void {
+    if (event.type === 'reply') this.#answeredAt.set(event.by, event.at);
+    if (opened) this.answeredBefore.set(opened, this.#answeredAt.get(processOf(opened.contender)) ?? opened.enterAt);
   }
 
   #isFinalKill({ writer, contender }: EventOf<'kill'>): boolean {

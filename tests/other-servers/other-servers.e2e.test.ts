@@ -61,7 +61,7 @@ testWith('mariadbd')('MariaDB loses GET_LOCK when its turn comes, and a client t
   const options = [...servers(MARIADBD, 'unused', 'db'), ...ON_DB, '--env', 'RECONNECT=1'];
   const { stderr, expectLast } = await run('each-in-turn', options, python('mariadb_lock.py'));
   expect(stderr).toMatch(/it belongs to a connection/);
-  expectLast('each-in-turn', 'violated', /db went down at .*, and came back without the lock of c\d/);
+  expectLast('each-in-turn', 'violated', /db went down at .*, and came back. Afterwards the lock was free/);
 });
 
 testWith('mariadbd')('a client of MariaDB that does not reconnect leaves in time', async () => {

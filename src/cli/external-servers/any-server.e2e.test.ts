@@ -112,5 +112,5 @@ it.concurrent.each([
   await command.finished;
   expectRuns(command.results, [{ scenario: 'crash-restart', topology: 'other', infra: 'local', verdict, doubts: [] }]);
   if (verdict === 'violated')
-    expect(command.results[0]?.outcome.join(' ')).toMatch(/server went down at .* and came back without the lock of c1/);
+    expect(command.results[0]?.outcome.join(' ')).toMatch(/server went down at .* and came back. Afterwards the lock was free/);
 });

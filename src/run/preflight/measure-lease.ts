@@ -114,8 +114,14 @@ const findTraits = async (source: Source, options: OpaqueServerOptions): Promise
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   const began = bed.now;
   contenders.go();
-  if (usersServers?.kind !== 'external') await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
-  const enter = await firstEnter(bed, name, say, source.kind === 'program');
+  const firstHold = async () => {
+    if (usersServers?.kind !== 'external') await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
+    return firstEnter(bed, name, say, source.kind === 'program');
+  };
+  // A command may end as soon as its call to the work address is answered.
+  const enter = await firstHold().catch((error: unknown) => {
+    throw bed.hasCalls && !options.signal.aborted ? new ServiceFound() : error;
+  });
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, options);
   if (processOf(enter.writer) !== enter.writer) throw new ServiceFound();

@@ -25,7 +25,11 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   const name = classOfUnseen(earlier, later, run);
   // One experiment has shown that the lease is renewed, which does not prove that it always is.
   const mayHaveEnded = run.lock.session !== undefined && later.enterAt - earlier.enterAt > run.lock.earliestExpiry;
-  return name === 'split-brain' && mayHaveEnded ? 'overrun' : name;
+  if (name !== 'split-brain') return name;
+  if (mayHaveEnded) return 'overrun';
+  // A copy that entered long after its last reply may have been granted a lease that had ended by then.
+  const mayBeLate = (hold: Hold): boolean => later.enterAt - (run.answeredBefore.get(hold) ?? hold.enterAt) > run.lock.earliestExpiry;
+  return run.lock.session !== undefined && [earlier, later].some(mayBeLate) ? 'undetermined' : name;
 };
 
 /** Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy up, are what the scenario tests. */
