@@ -72,7 +72,9 @@ const begin = z.object({
   work: z.literal(true).optional(),
   lockPer: z.enum(['key', 'job']).optional(),
   witness: z.enum(WITNESSES).optional(),
-  application: z.object({ interval: z.number().nonnegative(), leads: z.literal(true).optional() }).optional(),
+  application: z
+    .object({ interval: z.number().nonnegative(), leads: z.literal(true).optional(), unkept: z.literal(true).optional() })
+    .optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),

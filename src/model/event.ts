@@ -67,9 +67,9 @@ export interface Begin {
   readonly witness?: Witness;
   /**
    * The service is judged by its work alone, and `session` is its measured lease. `interval`: a free lock was taken within this time.
-   * `leads`: its holder is a leader, and leaves only if it loses its lock.
+   * `leads`: its holder is a leader, and leaves only if it loses its lock. `unkept`: the story keeps no holder inside, as in a hunt.
    */
-  readonly application?: { readonly interval: Millis; readonly leads?: true };
+  readonly application?: { readonly interval: Millis; readonly leads?: true; readonly unkept?: true };
   /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
   readonly unwatched?: true;
   /** The history has a `gap` for every pause of a holder, including pauses of its program. Absent if it has only those of contenders. */

@@ -24,7 +24,7 @@ import { ReleaseCheck } from './safety/release.ts';
 const coverageOf = (run: RunState): Checker => {
   const { begin, holds } = run;
   if (holds.periods) return new PeriodCoverage(run, new LateCopies(holds.periods, begin.work === true), new LostPeriod(run, holds.periods));
-  if (begin.application) return new ApplicationCoverage(run);
+  if (begin.application && !begin.application.unkept) return new ApplicationCoverage(run);
   return begin.work ? new WorkCoverage(run) : new Coverage(run);
 };
 

@@ -19,7 +19,7 @@ export const describePass = (checks: readonly CheckResult[], passFacts: PassFact
   const [grants, holds, contended] = [value('coverage', 'grants'), value('mutual-exclusion', 'holds'), value('coverage', 'contended')];
   const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   const coverage = checks.find(({ name }) => name === 'coverage');
-  if (coverage && facts.run.begin.application && !facts.run.contract.oncePer)
+  if (coverage?.values['stayMillis'] !== undefined)
     return [...describeApplicationPass(coverage.values, narrator), ...(shown ? [`${shown.text} That does not count: ${shown.why}.`] : [])];
   if (shown) return [`${plural(grants, 'grant')}. ${shown.text}${shown.why === undefined ? '' : ` That does not count: ${shown.why}.`}`];
   const promise = describeKeptPromise(facts.run.contract, { holds, contended, faults: facts.faults.length });

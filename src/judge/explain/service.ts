@@ -46,7 +46,10 @@ export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: 
 /** `value`: a figure of the check `coverage`. */
 export const describeServicePass = (holds: number, value: (name: string) => number, { witness, ttl }: Begin): string[] => {
   const [keys, contendedKeys, longest] = [value('keys'), value('contendedKeys'), value('longestHoldMillis')];
-  const seen = witness === 'log' ? 'its log never has two of one key at once' : 'no key was granted again before its holder released it';
+  const seen =
+    witness === 'requests'
+      ? 'no key was granted again before its holder released it'
+      : `its ${witness === 'log' ? 'log' : 'work'} never has two of one key at once`;
   return [
     `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${seen}.`,
     ...(contendedKeys > 0

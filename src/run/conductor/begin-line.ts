@@ -36,6 +36,7 @@ export const beginLineOf = (
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
+  const isUnkept = !story.steps.some(({ detain }) => detain);
   const asked = askedBy(scenario.stories[topology] ?? story, topology);
   return {
     type: 'begin',
@@ -59,8 +60,10 @@ export const beginLineOf = (
     contenders: askerNames(story.workload),
     ...(isSelfDriven(traits) && { work: true }),
     ...(traits?.service && { witness: witnessOf(traits.service) }),
-    ...(application && { application: { interval: application.interval, ...(log?.leader && { leads: true }) } }),
-    ...((traits?.jobLock !== undefined || (traits?.service && !application)) && { lockPer: traits.isQueue ? 'job' : 'key' }),
+    ...(application && {
+      application: { interval: application.interval, ...(log?.leader && { leads: true }), ...(isUnkept && { unkept: true }) },
+    }),
+    ...((traits?.jobLock !== undefined || (traits?.service && (!application || isUnkept))) && { lockPer: traits.isQueue ? 'job' : 'key' }),
     ...(traits?.jobLock === null && { unwatched: true }),
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),

@@ -1,7 +1,7 @@
 /** Adapts a story to a service whose copies the test can hold back and detain (run/service/steering.ts), and says which stories do not fit it. */
 import { type CustomLock, fixedLease, hasLease } from '../../model/custom-lock.ts';
 import { contenderNames, DEFAULT_LIMIT, faultsOf, longestHold, type Step, type Story } from '../../model/scenario.ts';
-import type { ServiceTraits } from '../../model/service.ts';
+import { type ServiceTraits, witnessOf } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { recoveryOfJobs } from './for-jobs.ts';
 import { hasFault, isExtended, mapSteps } from './story-steps.ts';
@@ -50,7 +50,7 @@ export const unfitForService = (story: Story, { traits }: CustomLock): string | 
     return 'needs work that takes longer than the lease, and the holds of this service are shorter. Let its work request $WORK_URL/KEY';
   if (isExtended(story) && faultsOf(story).length > 0 && hasLease(traits) && !traits.renews)
     return 'needs a lock that renews its lease, and its holds are too short to show a renewal. Let its work request $WORK_URL/KEY';
-  if (!traits.service.log && hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'))
+  if (witnessOf(traits.service) === 'requests' && hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'))
     return 'tests whether a late grant is used, and requests do not show that: let the service log its holds';
   return undefined;
 };

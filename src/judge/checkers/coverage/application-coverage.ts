@@ -33,7 +33,7 @@ export class ApplicationCoverage implements Checker {
   /** A free lock was taken within this time. */
   readonly #interval: Nanos;
   readonly #holds: Hold[] = [];
-  /** The hold that the story kept last. */
+  /** The hold that the story kept last. The run is about it. */
   #kept: Hold | undefined;
   /** Holds that ended without an answer of the test, or without a line in the log. */
   readonly #abandoned = new Set<number>();
@@ -58,12 +58,6 @@ export class ApplicationCoverage implements Checker {
       if (!error) this.#replies.push({ copy: by, at });
     },
   };
-
-  /** The hold that the run is about. A story that keeps no holder tests the one that its first fault met. */
-  get #subject(): Hold | undefined {
-    const [first] = this.#run.faults.all;
-    return this.#kept ?? this.#holds.findLast((hold) => (first ? meets(first, hold) : hold.end === 'exit'));
-  }
 
   #successorOf(hold: Hold): Hold | undefined {
     return this.#holds.find((other) => other.key === hold.key && other.enterLine > hold.endLine && copyOf(other) !== copyOf(hold));
@@ -122,7 +116,7 @@ export class ApplicationCoverage implements Checker {
     const { begin, faults } = this.#run;
     const required = faults.all.filter(({ step }) => mustMeet(begin.coverage, step));
     const unmet = required.filter((fault) => !this.#holds.some((hold) => meets(fault, hold)));
-    const subject = this.#subject;
+    const subject = this.#kept;
     const untested = subject && !hasOverlap(before) ? this.#whyUntested(subject, before) : undefined;
     const injected = required.map(({ step }) => step);
     const missing = [
