@@ -2,6 +2,7 @@
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
+import { processOf } from '../../../model/life.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CompleteCheckResult, Finding } from '../../../model/verdict.ts';
@@ -19,6 +20,8 @@ export class PeriodCoverage implements Checker {
   readonly #lostPeriod: LostPeriod;
   /** When each job began. */
   readonly #starts: Nanos[] = [];
+  /** Jobs whose call to the work address ended without an answer. */
+  readonly #abandoned: { readonly copy: string; readonly at: Nanos }[] = [];
   #finished = 0;
   #killed = 0;
   #attempts = 0;
@@ -31,6 +34,9 @@ export class PeriodCoverage implements Checker {
       enter: (event) => {
         this.#starts.push(event.at);
         lateCopies.see(event);
+      },
+      exit: ({ left, writer, at }) => {
+        if (left) this.#abandoned.push({ copy: processOf(writer), at });
       },
       closed: ({ end }) => {
         if (end === 'exit') this.#finished += 1;
@@ -51,6 +57,11 @@ export class PeriodCoverage implements Checker {
     return this.#starts.some((at) => at >= from && at < healAt);
   }
 
+  /** The call of a killed copy may end before its `death` is recorded. */
+  #hasKilledWork({ targets, injectAt, provedAt }: FaultSpan): boolean {
+    return this.#killed > 0 || this.#abandoned.some(({ copy, at }) => targets.includes(copy) && at > injectAt && at <= provedAt);
+  }
+
   conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
     const { begin, faults } = this.#run;
     const required = faults.all.filter(({ step }) => mustMeet(begin.coverage, step));
@@ -68,7 +79,7 @@ export class PeriodCoverage implements Checker {
         : []),
       ...unmet.map(({ words }) => `"${words}" came in a period without work.`),
       ...required
-        .filter(({ kind }) => effectsOf(kind).killsContender && this.#killed === 0)
+        .filter((fault) => effectsOf(fault.kind).killsContender && !this.#hasKilledWork(fault))
         .map(({ words }) => `"${words}" met nobody at work: is the work too short?`),
       ...neverInjected(
         begin.coverage,
