@@ -20,7 +20,7 @@ it(`works when it is installed from git, on Node.js ${ANOTHER}`, { timeout: INST
   writeFileSync(join(app, 'use.mts'), "export { startServers } from 'redlock-chaos';");
   const compilerOptions = { module: 'nodenext', target: 'es2022', types: [], noEmit: true };
   writeFileSync(join(app, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['use.mts'] }));
-  run(app, join(ROOT, 'node_modules/.bin/tsc'));
+  run(app, join(ROOT, 'node_modules/typescript/bin/tsc'));
   await expectFailover(app, `node_modules/${NODE_BINARIES}/bin/node`, 'node_modules/redlock-chaos/dist/bin/redlock-chaos.js');
 });
 
