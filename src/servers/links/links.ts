@@ -39,6 +39,9 @@ interface ProxyState {
 type OutageToxic = Extract<Toxic, { readonly type: 'outage' | 'slow_close' }>;
 const isOutageToxic = (toxic: Toxic): toxic is OutageToxic => toxic.type === 'outage' || toxic.type === 'slow_close';
 
+/** What a new connection meets. It gets no answer from a link that is `down`, and a `closed` link refuses it. */
+export type LinkState = 'up' | 'down' | 'closed';
+
 const NO_DELAY = { latency: 0, jitter: 0 };
 
 export class Link {
@@ -58,7 +61,8 @@ export class Link {
    */
   readonly #placed = new Map<string, ToxiproxyToxic<unknown>>();
   readonly #outage: Outage;
-  readonly #switchListeners: ((accepts: boolean) => Promise<void>)[] = [];
+  readonly #switchListeners: ((state: LinkState) => Promise<void>)[] = [];
+  #isEnabled = true;
   #upstream: string;
 
   constructor(plan: LinkPlan, address: Address, proxy: ToxiproxyProxy) {
@@ -106,13 +110,15 @@ export class Link {
   }
 
   /** A direction is down as long as one fault requires it. */
-  #updateOutage(): Promise<void> {
+  async #updateOutage(): Promise<void> {
     const wanted = (way: Direction) => {
       const toxics = [...this.#wanted.values()].filter(({ direction }) => direction === way);
       const closing = toxics.reduce((sum, toxic) => sum + (toxic.type === 'slow_close' ? toxic.attributes.delay : 0), 0);
       return { down: toxics.some(({ type }) => type === 'outage'), closing };
     };
-    return this.#outage.change(() => ({ upstream: wanted('upstream'), downstream: wanted('downstream') }));
+    if (this.#wantedState !== 'up') await this.#announce();
+    await this.#outage.change(() => ({ upstream: wanted('upstream'), downstream: wanted('downstream') }));
+    if (this.#wantedState === 'up') await this.#announce();
   }
 
   /** Removing a `timeout` closes the connections it affected. */
@@ -183,17 +189,26 @@ export class Link {
     return this.#enable('redirecting', true);
   }
 
-  /** `listener` is awaited before the link refuses connections, and after it accepts them again. */
-  onSwitch(listener: (accepts: boolean) => Promise<void>): void {
+  /** `listener` is awaited before the link goes down or closes, and after it has come back. */
+  onSwitch(listener: (state: LinkState) => Promise<void>): void {
     this.#switchListeners.push(listener);
   }
 
+  get #wantedState(): LinkState {
+    if (!this.#isEnabled) return 'closed';
+    return [...this.#wanted.values()].some(({ type }) => type === 'outage') ? 'down' : 'up';
+  }
+
+  async #announce(): Promise<void> {
+    await Promise.all(this.#switchListeners.map((listener) => listener(this.#wantedState)));
+  }
+
   async #enable(request: string, enabled: boolean): Promise<void> {
-    const announce = () => Promise.all(this.#switchListeners.map((listener) => listener(enabled)));
-    if (!enabled) await announce();
+    this.#isEnabled = enabled;
+    if (!enabled) await this.#announce();
     const [{ listen }, upstream] = [this.#proxy, this.#upstream];
     await answerTo(`${request} ${this.name}`, this.#proxy.update({ enabled, listen, upstream }));
-    if (enabled) await announce();
+    if (enabled) await this.#announce();
   }
 }
 

@@ -14,7 +14,7 @@ const LONG: Millis = 3_600_000;
 
 /**
  * Blocks connections that begin while the link is down. A real link would not let them connect. Toxiproxy accepts them, and their requests
- * would arrive later, even if the client has left.
+ * would arrive later, even if the client has left. The tap keeps such connections of contenders waiting, so they do not get here.
  *
  * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow. With the lowest number, a connection that has
  * sent data is not limited. One that has sent nothing may send nothing, and is closed when the link is up again.

@@ -1,7 +1,9 @@
 /** The messages between the conductor's thread and the tap's. */
+
 import type { Origin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
+import type { LinkState } from '../links.ts';
 import type { LockKeySpec } from './lock-keys.ts';
 import type { TappedServer } from './protocol.ts';
 
@@ -31,7 +33,7 @@ export interface TapPlan {
 export interface TapCalls {
   /** @returns the tap's address for each route */
   open(plan: TapPlan): Promise<readonly Address[]>;
-  switchLink(link: string, accepts: boolean): Promise<void>;
+  switchLink(link: string, state: LinkState): Promise<void>;
   setTrap(trap: number, spec: TrapSpec): void;
   closeTrap(trap: number): void;
   failTrap(trap: number, error: ServerError): void;

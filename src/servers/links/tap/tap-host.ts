@@ -6,6 +6,7 @@ import { messageOf } from '../../../model/errors.ts';
 import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
 import type { Address, NodeRole } from '../../../model/topology.ts';
 import type { ServerError, TrapSpec } from '../../../model/trap.ts';
+import type { LinkState } from '../links.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
 import type { Call, FromTap, Route, TapCalls, TapPlan } from './messages.ts';
@@ -25,6 +26,8 @@ class TapHost implements TapCalls {
   readonly #post: (message: FromTap) => void;
   readonly #listeners: { readonly link: string; readonly listener: Listener }[] = [];
   readonly #connections = new Set<TappedConnection>();
+  /** For each link that is down, the connections that have begun since. */
+  readonly #dialing = new Map<string, TappedConnection[]>();
   readonly #traps = new Traps(this.#connections);
   readonly #watches: KeyWatch[] = [];
   readonly #last = { connection: 0, request: 0 };
@@ -79,13 +82,22 @@ class TapHost implements TapCalls {
       onGone: () => this.#connections.delete(connection),
     });
     this.#connections.add(connection);
+    const dialing = this.#dialing.get(route.link);
     if (this.#traps.closes(route)) connection.close();
+    else if (dialing) dialing.push(connection);
+    else connection.connect();
   }
 
-  async switchLink(name: string, accepts: boolean): Promise<void> {
+  /** TCP repeats its handshake. So a connection that begins while the link is down comes about afterwards, if its client still waits. */
+  async switchLink(name: string, state: LinkState): Promise<void> {
+    const dialing = this.#dialing.get(name) ?? [];
+    if (state === 'down') this.#dialing.set(name, dialing);
+    else this.#dialing.delete(name);
+    if (state === 'up') for (const connection of dialing) connection.connect();
+    if (state === 'closed') for (const connection of dialing) connection.close();
     for (const { listener } of this.#listeners.filter(({ link }) => link === name))
-      if (accepts) await listener.accept();
-      else listener.refuse();
+      if (state === 'closed') listener.refuse();
+      else await listener.accept();
   }
 
   setTrap(trap: number, spec: TrapSpec): void {

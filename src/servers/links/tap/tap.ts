@@ -76,7 +76,7 @@ export class Tap implements TapControl, AsyncDisposable {
       await tap[Symbol.asyncDispose]();
       throw error;
     }
-    for (const link of options.links) link.onSwitch((accepts) => tap.#order('switchLink', link.name, accepts));
+    for (const link of options.links) link.onSwitch((state) => tap.#order('switchLink', link.name, state));
     return tap;
   }
 

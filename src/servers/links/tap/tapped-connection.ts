@@ -1,5 +1,5 @@
 /** One connection of a contender through the tap: it records the messages, and passes them to the link and back. */
-import { connect, type Socket } from 'node:net';
+import { Socket } from 'node:net';
 import type { Clock } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
@@ -43,14 +43,17 @@ export class TappedConnection {
   readonly #bursts: Protocol;
   /** The sides whose bytes the protocol still reads. */
   readonly #reads = { client: true, server: true };
+  readonly #link: Address;
   #isOpen = true;
+  #isConnected = false;
 
   constructor({ name, client, link, protocol, newId, log, traps, clock, onGone }: TappedConnectionOptions) {
     this.name = name;
     this.#log = log;
-    const server = connect({ host: link.host, port: link.port, allowHalfOpen: true, noDelay: true });
+    this.#link = link;
+    const server = new Socket({ allowHalfOpen: true }).setNoDelay();
     this.#sockets = { client, server };
-    const shared = { isHeld: (piece: Piece<unknown>) => traps.holds(this, piece), beforeSend: () => log.flush() };
+    const shared = { isHeld: (piece: Piece<unknown>) => !this.#isConnected || traps.holds(this, piece), beforeSend: () => log.flush() };
     this.#lanes = {
       client: new Lane<Request>({ ...shared, from: client, to: server, onPass: (piece) => this.#passRequest(piece) }),
       server: new Lane<Reply>({ ...shared, from: server, to: client, onPass: (piece) => this.#passReply(piece) }),
@@ -90,6 +93,14 @@ export class TappedConnection {
         });
   }
 
+  /** Nothing passes until this is called. */
+  connect(): void {
+    if (!this.#isOpen) return;
+    this.#isConnected = true;
+    this.#sockets.server.connect(this.#link.port, this.#link.host);
+    this.pass();
+  }
+
   #read(side: Side, chunk: Buffer): void {
     const reader = this.#reads[side] ? this.#protocol : this.#bursts;
     try {
@@ -114,6 +125,11 @@ export class TappedConnection {
   }
 
   #end(side: Side, end: 'close' | 'reset'): void {
+    // The requests of a client that gave up before it was connected never reach the server.
+    if (!this.#isConnected) {
+      this.close();
+      return;
+    }
     const bytes = this.#reads[side] ? this.#protocol.unread(side) : NO_BYTES;
     this.#lanes[side].add({ bytes, message: undefined, end });
     if (side === 'client') this.#recordClosed();

@@ -215,6 +215,20 @@ it('keeps the meaning of a pulled cable', async () => {
   await eventually(() => expect(changes()).toEqual(['watch on', 'c1 SET created a']));
 });
 
+it('completes a connection that began during an outage, unless its client has left', async () => {
+  const outage = await link().add({ name: 'cut', type: 'outage', direction: 'upstream' });
+  const [impatient, patient] = [await clientOf('c1'), await clientOf('c2')];
+  void impatient.ask('SET orders a NX');
+  impatient.socket.end();
+  const answer = patient.ask('SET orders b NX');
+  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'connection', by: 'c1', state: 'closed' })));
+  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'request', by: 'c2' })));
+  expect(await admin('GET', 'orders')).toBeNull();
+  await link().remove(outage);
+  expect(await answer).toBe('OK');
+  expect(await admin('GET', 'orders')).toBe('b');
+});
+
 it('refuses connections while its link does', async () => {
   const c1 = await clientOf('c1');
   await c1.ask('PING');
