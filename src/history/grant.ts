@@ -1,7 +1,8 @@
 /** A grant (a successful acquire) and the hold that follows it: what the lines read so far say about both. */
 import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import type { Nanos } from '../model/time.ts';
+import { SHORTEST_GAP } from '../model/tolerances.ts';
 
 /** A contender removed or extended a key that belonged to another. */
 export interface Theft {
@@ -101,9 +102,6 @@ export interface Hold extends Claim {
   readonly endLine: number;
 }
 
-/** The gap monitor's timer ticks more often than this. A shorter pause may be an artefact of its ticks. */
-const GAP_TOLERANCE: Nanos = nanos(25);
-
 /** The latest possible end of the lease, as of `moment`. Later extensions cannot have kept it alive. */
 export const possibleLeaseEnd = ({ firstLeaseEnd, extensions }: Grant, moment: Nanos): Nanos =>
   leaseEndWith(extensions, moment, firstLeaseEnd);
@@ -128,7 +126,8 @@ export const replies = ({ answers, invokedAt, okAt }: Grant): { readonly first: 
 /** Whether a pause of the process hides when the attempt began or was decided. */
 export const isPausedBy = (grant: Grant, gap: EventOf<'gap'>): boolean => {
   const { first, last } = replies(grant);
-  const within = (from: Nanos, to: Nanos): boolean => Math.min(gap.to, to) - Math.max(gap.from, from) > GAP_TOLERANCE;
+  // A shorter pause may be an artefact of the gap monitor's ticks.
+  const within = (from: Nanos, to: Nanos): boolean => Math.min(gap.to, to) - Math.max(gap.from, from) > SHORTEST_GAP / 2;
   return within(last, grant.okAt) || (!grant.startReported && within(grant.invokedAt, first));
 };
 

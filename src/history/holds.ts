@@ -33,6 +33,9 @@ export {
   possibleLeaseEnd,
   type Theft,
 } from './grant.ts';
+
+import { RECORDING_LAG } from '../model/tolerances.ts';
+
 export type { LostLock } from './lost-locks.ts';
 export type { InvokedOperation } from './pending-operations.ts';
 
@@ -49,8 +52,6 @@ export interface HoldChange {
 const GAPS_REMEMBERED = 16;
 /** For so many lines after the last `exit` of a key, an observation of the servers may still concern its grant. */
 const LATE_OBSERVATION = 1_000;
-/** The line about the write that made a grant may follow its `ok` by this much. */
-const LATE_CHANGE: Nanos = nanos(250);
 
 interface ContenderState {
   readonly pending: PendingOperations;
@@ -357,7 +358,7 @@ export class Holds {
   /** A holder renews a lease in the value by writing that value again. */
   #rewritten({ what, by, key, at }: EventOf<'change'>): void {
     const grant = what === 'overwritten' ? this.open(key).find(({ contender }) => processOf(contender) === by)?.grant : undefined;
-    if (grant && at - grant.okAt > LATE_CHANGE)
+    if (grant && at - grant.okAt > RECORDING_LAG)
       grant.extensions.push({ op: 0, sentAt: at, end: Number.POSITIVE_INFINITY, confirmed: true, answers: [] });
   }
 

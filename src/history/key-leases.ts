@@ -2,14 +2,13 @@
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import { type Nanos, nanos } from '../model/time.ts';
+import { RECORDING_LAG } from '../model/tolerances.ts';
 import type { Hold } from './grant.ts';
 import { grantsNeeded } from './quorum.ts';
 import { RecentMap } from './recent-map.ts';
 
 /** More leases than a run has at once. Older ones are forgotten, so memory does not grow with the number of keys. */
 const LEASES_REMEMBERED = 10_000;
-/** A change may be written this long after the `enter` that it allowed. The second command of a grant follows within it too. */
-const CHANGE_DELAY: Nanos = nanos(200);
 
 export interface KeyLease {
   readonly copy: string;
@@ -49,7 +48,7 @@ export class KeyLeases {
     if (what === 'created' && by !== undefined) this.#granted(event, by, open(key));
     else if (lease && (what === 'renewed' || (what === 'overwritten' && by === lease.copy))) {
       if (ttl !== undefined) lease.end = at + nanos(ttl);
-      lease.isRenewed ||= at - lease.grantedAt > CHANGE_DELAY;
+      lease.isRenewed ||= at - lease.grantedAt > RECORDING_LAG;
       lease.blindSpots = this.#blindSpots;
     } else if (lease && what !== 'created') {
       this.#live.delete(place);
@@ -69,7 +68,7 @@ export class KeyLeases {
     lease.nodes.add(node);
     this.#live.set(`${node} ${key}`, lease);
     this.#latest.set(`${copy} ${key}`, lease);
-    const hold = holds.findLast(({ contender, enterAt }) => processOf(contender) === copy && at - enterAt < CHANGE_DELAY);
+    const hold = holds.findLast(({ contender, enterAt }) => processOf(contender) === copy && at - enterAt < RECORDING_LAG);
     const bound = hold && this.of(hold);
     if (hold && !lease.isTaken && (!bound || Math.min(bound.end, bound.removal?.at ?? bound.end) <= hold.enterAt)) this.#bind(hold, lease);
   }
@@ -78,7 +77,7 @@ export class KeyLeases {
     const lease = this.latest(processOf(hold.contender), hold.key);
     if (!lease || lease.isTaken) return;
     // A lease that its copy has released is this hold's only if it was granted just now.
-    if (lease.removal?.by !== lease.copy || hold.enterAt - lease.grantedAt < CHANGE_DELAY) this.#bind(hold, lease);
+    if (lease.removal?.by !== lease.copy || hold.enterAt - lease.grantedAt < RECORDING_LAG) this.#bind(hold, lease);
   }
 
   #bind(hold: Hold, lease: KeyLease): void {

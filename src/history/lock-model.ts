@@ -3,6 +3,7 @@
 import { certainLeaseOf } from '../model/application.ts';
 import type { Begin } from '../model/event.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { BACKOFF, leastRemaining, nearlyAll } from '../model/tolerances.ts';
 import { arrangementOf, isRedis } from './quorum.ts';
 
 /**
@@ -34,9 +35,6 @@ export interface LockModel {
   readonly renews: boolean;
 }
 
-/** A correct waiter may sleep for this long between two attempts. */
-export const BACKOFF: Millis = 5_000;
-
 const isMeasured = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
 
 const hasSessions = (begin: Begin): boolean => !isMeasured(begin) && !isRedis(begin);
@@ -53,7 +51,7 @@ const inNanos = (length: Millis | undefined): Nanos | undefined => (length === u
 const earliestExpiryOf = (begin: Begin): Nanos =>
   begin.application
     ? nanos(certainLeaseOf({ ...begin.application, lease: begin.session }))
-    : nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY) * (isMeasured(begin) ? 0.5 : 0.9);
+    : (isMeasured(begin) ? leastRemaining : nearlyAll)(nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY));
 
 export const lockModelOf = (begin: Begin): LockModel => ({
   evidence: begin.work ? 'self-driven' : begin.unseen ? 'unseen' : 'grants',
@@ -64,6 +62,6 @@ export const lockModelOf = (begin: Begin): LockModel => ({
   outlivesOwner: nanos(outlivesOwner(begin)),
   hiddenLease: inNanos(begin.askedTtl ?? begin.hiddenTtl),
   mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
-  longestWait: nanos((outlivesOwner(begin) || (begin.askedTtl ?? begin.hiddenTtl ?? 0)) + BACKOFF),
+  longestWait: nanos(outlivesOwner(begin) || (begin.askedTtl ?? begin.hiddenTtl ?? 0)) + BACKOFF,
   renews: begin.renewed === true,
 });

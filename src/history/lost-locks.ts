@@ -3,14 +3,12 @@
 import type { Begin, EventOf, ObservedKey } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { processOf } from '../model/life.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import type { Nanos } from '../model/time.ts';
+import { CLOCK_ERROR } from '../model/tolerances.ts';
 import type { FaultSpan, FaultSpans } from './fault-spans.ts';
 import type { Grant, Hold } from './grant.ts';
 import { isRedis } from './quorum.ts';
 import type { ServerState } from './server-state.ts';
-
-/** Keys expire by the server's wall clock, which may be ahead of ours by this much. */
-const CLOCK_TOLERANCE: Nanos = nanos(50);
 
 /** A lock that was lost while its holder was in the critical section. */
 export interface LostLock {
@@ -54,7 +52,7 @@ export class LostLocks {
       // An observation that began before the `ok` may have read a node before the key was set there.
       if (!grant || grant.token === '' || grant.lostAt !== undefined || observation.from < grant.okAt) return [];
       const presences = this.#presences(observation, grant);
-      const stillHolds = grant.releaseInvokedAt === undefined && observation.at + CLOCK_TOLERANCE < grant.leaseEnd;
+      const stillHolds = grant.releaseInvokedAt === undefined && observation.at + CLOCK_ERROR < grant.leaseEnd;
       if (!stillHolds || !this.#tokensAreValues || this.#isCausedByHolder(grant, observation)) return [];
       const promoted = this.#promotedSince(grant);
       const without = this.#lacking(presences, promoted, grant);

@@ -2,13 +2,12 @@
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { BUSY_DELAY } from '../model/tolerances.ts';
 import { TidyMap } from './tidy-map.ts';
-
-const LEAST_PAUSE: Nanos = nanos(3_000);
 
 /** A contender that pauses for longer than this between two attempts begins a new wait. */
 const longestPause = (ttl: Millis | undefined): Nanos =>
-  ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl + 1_000), LEAST_PAUSE);
+  ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl), BUSY_DELAY) + BUSY_DELAY;
 
 /** A contender wants one lock at a time. If it tries several keys in turn, it has waited since the first attempt. */
 export interface PendingAcquire {

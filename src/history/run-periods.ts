@@ -2,9 +2,10 @@
 import type { Begin, EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
 import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
+import { CLOCK_ERROR } from '../model/tolerances.ts';
 
 /** Timers may fire a moment early, and the wall clock is recorded in whole milliseconds. */
-const EARLY: Millis = 20;
+const EARLY: Millis = millis(CLOCK_ERROR);
 
 export class RunPeriods {
   readonly period: Period;

@@ -6,16 +6,14 @@ import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../model/time.ts';
+import { type Clock, type Millis, millis, type Nanos } from '../model/time.ts';
+import { OUTPUT_DELAY } from '../model/tolerances.ts';
 import { type ProgramLine, readProgramLine } from './program-line.ts';
 import { Tail } from './tail.ts';
 import { writeLine } from './writer.ts';
 
 /** Polling works on every machine. File watchers may run out where editors watch many files. */
-const POLL_INTERVAL: Millis = 10;
-
-/** After a longer time between two polls, a line says since when it may have been waiting. */
-const LATE_POLL: Nanos = nanos(100);
+const POLL_INTERVAL: Millis = millis(OUTPUT_DELAY) / 5;
 
 interface ProgramHold {
   readonly line: { readonly writer: string; readonly incarnation: number; readonly op: number };
@@ -92,7 +90,7 @@ export class WorkLog implements Disposable {
   /** Writes a line as if a program had reported it. @returns false for an `exit` without its `enter` */
   record(program: ProgramLine, { at = this.#options.clock.now(), left, since }: LineDetails = {}): boolean {
     const event = this.#eventOf(program, at);
-    const late = since !== undefined && at - since > LATE_POLL && { since };
+    const late = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
     if (event.type === 'enter') {
       this.#enter({ ...event, ...late });
       return true;

@@ -7,11 +7,11 @@ import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
+import { ASSUMED_LEASE, REACTION_TIME, RECORDING_LAG, ROUND_TRIP, renewalInterval } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import { serverFreezes } from '../checkers/hold-ups.ts';
 import { isOneKey } from '../checkers/overlap/overlap-class.ts';
-import { LAG } from '../duties/evidence.ts';
 import type { Facts, KeyTheft } from './facts.ts';
 import { type Failover, failoverBetween } from './failover.ts';
 import { grantedOn, type Holder, holderOf, keyNowhere } from './holder.ts';
@@ -19,15 +19,6 @@ import { type KeyLoss, keyLossOf } from './key-loss.ts';
 import type { Reconnection } from './reconnections.ts';
 import { type Removal, removalsOf } from './removals.ts';
 import type { UngrantedEntry } from './ungranted-entries.ts';
-
-/** A pause that ended this shortly before the end of the lease still explains an overrun. */
-const SHORTLY: Nanos = nanos(200);
-
-/** A pause explains an overrun only if it lasted for a third of the lease. This stands in for a lease that is not known. */
-const UNKNOWN_TIMEOUT: Nanos = nanos(1_500);
-
-/** Grants that are closer than this were under way together. */
-const AT_ONCE: Nanos = nanos(100);
 
 /** What happened to the earlier holder's key: its server was replaced, or nodes lost it and granted the lock again. */
 type KeyFate = Failover | { readonly kind: 'keys-lost'; readonly losses: readonly KeyLoss[] };
@@ -96,7 +87,7 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
     earlier,
     later,
     keyFate: keyFateOf(earlier, later, facts),
-    reconnection: closedAt < later.grant.okAt + LAG ? reconnection : undefined,
+    reconnection: closedAt < later.grant.okAt + RECORDING_LAG ? reconnection : undefined,
   };
   return { ...holders, ...causeWithGrants(finding, holders, facts) };
 };
@@ -150,8 +141,8 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   // A session had ended when the other holder was granted the lock.
   const lostAt = Number.isFinite(firstLeaseEnd) ? earlier.leaseEnd : later.grant.okAt;
   const pauses = run.pauses.of(contender).filter((gap) => !gap.program && gap.incarnation === incarnation);
-  const least = (run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? UNKNOWN_TIMEOUT) / 3;
-  const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - SHORTLY);
+  const least = renewalInterval(run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE);
+  const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - REACTION_TIME);
   return { kind: 'overrun', lostAt, holderPause, serverFreeze: freezeBefore(lostAt, okAt, run) };
 };
 
@@ -160,7 +151,7 @@ const freezeBefore = (lostAt: Nanos, grantedAt: Nanos, run: RunState): FaultSpan
   const { timeout, renews, lease, evidence } = run.lock;
   if (timeout === undefined || (!renews && (lease !== undefined || evidence === 'unseen'))) return undefined;
   const since = Math.max(grantedAt, lostAt - 2 * nanos(timeout));
-  return serverFreezes(run).findLast((freeze) => longestOf([freeze], since, lostAt) > nanos(timeout) / 3);
+  return serverFreezes(run).findLast((freeze) => longestOf([freeze], since, lostAt) > renewalInterval(nanos(timeout)));
 };
 
 /** The release that removed the earlier holder's key from a node that then granted the lock to the later one. */
@@ -199,7 +190,7 @@ const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWi
     const kill = facts.faults.findLast(({ kind, injectAt }) => effectsOf(kind).losesKeys && injectAt > from && injectAt < to);
     if (kill) return { kind: 'server-killed', kill };
     const apart = Math.abs(to - from);
-    if (apart < AT_ONCE && hasOneHolder(facts.run.contract)) return { kind: 'race', apart };
+    if (apart < ROUND_TRIP && hasOneHolder(facts.run.contract)) return { kind: 'race', apart };
   }
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.evidence);
   if (removals.length > 0) return { kind: 'key-removed', removals };

@@ -3,7 +3,8 @@
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import type { Nanos } from '../../model/time.ts';
+import { ASSUMED_LEASE, renewalInterval } from '../../model/tolerances.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import type { Facts } from './facts.ts';
 import { hasKey } from './holder.ts';
@@ -16,12 +17,9 @@ const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
   return [losesKeys, deposesPrimary, handsOver, movesNodeClock, movesContenderClock].includes(true);
 };
 
-/** A long time to live may be a mere clean-up, beside a shorter lease that only the lock knows. */
-const SHORTEST_UNKNOWN_LEASE: Nanos = nanos(3_000);
-
 /** A lease outlasts a fault of this length, since clients renew after a third of it. Any other lock may end with its connection. */
 const longestHarmless = ({ run: { lock } }: Facts): Nanos =>
-  lock.lease === undefined ? -1 : Math.min(lock.lease, SHORTEST_UNKNOWN_LEASE) / 3;
+  lock.lease === undefined ? -1 : renewalInterval(Math.min(lock.lease, ASSUMED_LEASE));
 
 const canEndLock = (fault: FaultSpan, from: Nanos, to: Nanos, facts: Facts): boolean => {
   const { killsContender, cancels, cutsReplication } = effectsOf(fault.kind);

@@ -3,6 +3,7 @@
 import type { Hold } from '../../history/holds.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { nanos } from '../../model/time.ts';
+import { leastRemaining } from '../../model/tolerances.ts';
 import { faultsHoldingUp } from '../checkers/hold-ups.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
@@ -17,7 +18,9 @@ const followsFreeze = ({ class: name, overlap: { earlier, later } }: DiagnosedOv
   });
   // The lease was renewed some time before the freeze, and a scenario ends the freeze soon after the next holder has entered.
   const isLongEnough = freezes.some(({ injectAt, healedAt }) =>
-    healedAt > later.enterAt ? later.enterAt - injectAt > (lease ?? 0) / 2 : healedAt - injectAt > (lease ?? Number.POSITIVE_INFINITY),
+    healedAt > later.enterAt
+      ? later.enterAt - injectAt > leastRemaining(lease ?? 0)
+      : healedAt - injectAt > (lease ?? Number.POSITIVE_INFINITY),
   );
   return name === 'overrun' && isLongEnough;
 };

@@ -4,8 +4,8 @@ import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
+import { REACTION_TIME } from '../../model/tolerances.ts';
 import type { Handlers } from '../checkers/checker.ts';
-import { REACTION } from '../duties/heed-refusal.ts';
 
 export interface Reconnection {
   readonly closedAt: Nanos;
@@ -38,6 +38,6 @@ export class Reconnections {
     const found = this.#first.get(hold);
     if (!found) return undefined;
     const paused = this.#run.pauses.longest(processOf(hold.contender), found.reopenedAt, hold.certainAt);
-    return hold.certainAt - found.reopenedAt - paused > REACTION ? found : undefined;
+    return hold.certainAt - found.reopenedAt - paused > REACTION_TIME ? found : undefined;
   }
 }

@@ -60,7 +60,7 @@ export const MUTANTS: readonly Mutant[] = [
   release('an expired key can be stolen', 'leaseEnd > at', 'true'),
   release('a key that was being released can be stolen', '(owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at', 'true'),
   release('a key granted after the thief sent its request can be stolen', 'grantedAt < sentAt', 'true'),
-  residue('a release has no time to arrive', 'const GRACE: Nanos = nanos(500);', 'const GRACE: Nanos = nanos(0);'),
+  residue('a release has no time to arrive', 'from - done.at <= CLEANUP_TIME', 'false'),
   residue('a node cut off by a fault is blamed on the lock', '!this.#isHealthySince(node, done.since)', 'false'),
   residue('a key without a TTL is ignored', 'pttl === FOR_EVER &&', 'false &&'),
   hanging('waiting for a holder counts as hanging', 'answered && holds.isFree(key)', 'answered'),

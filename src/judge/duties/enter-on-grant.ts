@@ -2,8 +2,9 @@
 import { arrangementOf } from '../../history/quorum.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
+import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Change, type Entry, STORE } from './entries.ts';
-import { type Evidence, LAG, lastWrite, storesOf } from './evidence.ts';
+import { type Evidence, lastWrite, storesOf } from './evidence.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
 import { patienceOf } from './stalls.ts';
 import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
@@ -40,13 +41,15 @@ const wasFirst = (entry: Entry, turn: HeldTurn, evidence: Evidence): boolean => 
 const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
   const { stores, quorum } = evidence;
-  const entries = evidence.entriesOfKey(key, from, entered.at + 2 * LAG).filter(({ created }) => evidence.earliest(created) <= entered.at);
+  const entries = evidence
+    .entriesOfKey(key, from, entered.at + 2 * RECORDING_LAG)
+    .filter(({ created }) => evidence.earliest(created) <= entered.at);
   const own = entries.filter((entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, evidence));
   const granting = storesOf(own.filter((entry) => wasFirst(entry, turn, evidence)));
   if (granting.size >= quorum) return undefined;
   const exchanges = evidence.lockExchanges(process, from, entered.at);
   const hasAnswered = (store: string): boolean => store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
-  const unwatched = stores.filter((store) => !evidence.isWatched(store, from, entered.at + LAG));
+  const unwatched = stores.filter((store) => !evidence.isWatched(store, from, entered.at + RECORDING_LAG));
   const mayHaveGranted = unwatched.filter((store) => !granting.has(store) && hasAnswered(store));
   if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || !evidence.isRecordedUntil(entered.at))
     return undefined;

@@ -2,6 +2,7 @@
 import type { TimeSpan } from '../../history/time-span.ts';
 import type { EventOf } from '../../model/event.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
+import { CLOCK_ERROR } from '../../model/tolerances.ts';
 import type { Handlers } from '../checkers/checker.ts';
 import { NEVER } from './turns.ts';
 
@@ -47,15 +48,12 @@ const ADDING = /^(H?INCR|DECR|ZINCR|APPEND|SETRANGE|SETBIT|[LR]P(USH|OP)|LREM)/i
 const changesOwner = ({ what, by, command, exchange }: Change, { owner }: Entry): boolean =>
   what === 'overwritten' && by !== owner && !ADDING.test(command ?? exchange?.text ?? '');
 
-/** Two lines of the tap agree on an expiry to this much. */
-const SAME_EXPIRY: Nanos = nanos(50);
-
 /** A new watch lists entries without their owners. A place in a queue is recognised by its name, and any other entry by its value and expiry. */
 const isListedAgain = (listed: Change, { created, updates }: Entry): boolean => {
   const { at, ttl, value } = updates.at(-1) ?? created;
   if (listed.queued) return true;
   if (ttl === undefined || listed.ttl === undefined || listed.value !== value) return false;
-  return Math.abs(listed.at + nanos(listed.ttl) - at - nanos(ttl)) < SAME_EXPIRY;
+  return Math.abs(listed.at + nanos(listed.ttl) - at - nanos(ttl)) < CLOCK_ERROR;
 };
 
 export class Entries {

@@ -6,13 +6,11 @@ import { TAP } from '../../model/conversation.ts';
 import { grouped } from '../../model/grouped.ts';
 import { namingsIn } from '../../model/job-lock.ts';
 import { isContenderName } from '../../model/scenario.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import type { Nanos } from '../../model/time.ts';
+import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Change, type Entries, type Entry, type Exchange, STORE } from './entries.ts';
 import { SpanIndex } from './span-index.ts';
 import { type HeldTurn, NEVER, type Turn, wasHeld } from './turns.ts';
-
-/** A server's watch, or the line of a self-driven program, may be this late. */
-export const LAG: Nanos = nanos(250);
 
 export const indexBy = <T extends { from: Nanos; to: Nanos }>(all: readonly T[], name: (one: T) => string): Map<string, SpanIndex<T>> =>
   new Map([...grouped(all, name)].map(([key, spans]) => [key, new SpanIndex(spans)]));
@@ -89,7 +87,7 @@ export class Evidence {
 
   /** Whether every change before this time is recorded: the record goes on for long enough, or each store has shown the effect of a later request. */
   isRecordedUntil(at: Nanos): boolean {
-    if (at + LAG <= this.end) return true;
+    if (at + RECORDING_LAG <= this.end) return true;
     const isLater = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
     return storesOf(this.entries.filter(({ created, ended }) => isLater(created) || isLater(ended))).size >= this.stores.length;
   }
@@ -117,7 +115,7 @@ export class Evidence {
 
   /** The earliest time at which a change can have happened. Its line has the latest. */
   earliest({ exchange, at }: Change): Nanos {
-    return exchange?.at ?? at - LAG - this.run.pauses.longest(TAP, at - 2 * LAG, at);
+    return exchange?.at ?? at - RECORDING_LAG - this.run.pauses.longest(TAP, at - 2 * RECORDING_LAG, at);
   }
 
   /** The earliest time at which a request can have reached its server. */
@@ -126,7 +124,7 @@ export class Evidence {
     // Before its proof a cut may not act yet. But if it lets replies pass, a reply that comes after the healing shows that it did.
     const hasHeld = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean =>
       ((direction === 'upstream' || direction === 'both') && provedAt <= at) ||
-      (direction === 'upstream' && injectAt <= at && provedAt + LAG < healAt && (reply?.at ?? NEVER) > healAt);
+      (direction === 'upstream' && injectAt <= at && provedAt + RECORDING_LAG < healAt && (reply?.at ?? NEVER) > healAt);
     const cuts = this.run.faults.all.filter((fault) => hasHeld(fault) && fault.targets.some((link) => links.includes(link)));
     return Math.max(at, ...cuts.map(({ healAt }) => healAt));
   }

@@ -1,17 +1,13 @@
 /** Heed a refusal: a lock whose key is gone must not set it again in silence, or go on as if its renewals had succeeded. */
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import type { Nanos } from '../../model/time.ts';
+import { REACTION_TIME, ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Change, Entry, Exchange } from './entries.ts';
 import { type Evidence, renewalsOf, storesOf } from './evidence.ts';
 import type { Loss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 import type { Turn } from './turns.ts';
-
-/** The time that a lock gets to tell its holder. */
-export const REACTION: Nanos = nanos(400);
-/** Requests that are closer belong to one renewal. */
-const ROUND: Nanos = nanos(100);
 
 const TELL = 'Stop renewing, and tell the holder: a program prints `lost KEY`.';
 
@@ -23,18 +19,18 @@ const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | 
     evidence.turnsAt(entry, change.at, before).some(({ entered }) => entered && entered.at > change.at && entered.at < before);
   const retaken = own.find(({ created, from }) => {
     const isLater = created.line > change.line && (created.exchange?.at ?? 0) > turn.entered.at;
-    const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND && other.to > from)).size >= evidence.quorum;
+    const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND_TRIP && other.to > from)).size >= evidence.quorum;
     // A lease that was seen extended after a rival's hold fails the run anyway, however soon the holder leaves.
     const followsRival =
       (turn.extendedAt ?? 0) > change.at &&
       exited?.how === 'done' &&
       evidence.entriesOfKey(key, change.at, from).some((other) => wasUsed(other, from));
-    const reaction = followsRival ? 0 : REACTION;
+    const reaction = followsRival ? 0 : REACTION_TIME;
     return isLater && hasQuorum && evidence.workedOnAfter(turn, created.exchange?.reply?.at ?? evidence.end) > reaction;
   });
   // Another asker of the process may have taken the free lock.
   const mayHaveAsked = (other: Turn): boolean => other !== turn && (other.asker !== asker || !other.asked);
-  if (!retaken || evidence.turnsAt(retaken, retaken.from - ROUND, retaken.from + REACTION).some(mayHaveAsked)) return undefined;
+  if (!retaken || evidence.turnsAt(retaken, retaken.from - ROUND_TRIP, retaken.from + REACTION_TIME).some(mayHaveAsked)) return undefined;
   return {
     name: 'continuity:silent-retake',
     contenders: [asker],
@@ -48,8 +44,8 @@ const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | 
 /** The first two renewals on one server that the holder has heard of and outlasted. */
 const twoRounds = (exchanges: readonly Exchange[], { turn }: Loss, evidence: Evidence): readonly Exchange[] | undefined => {
   const [first] = exchanges;
-  const second = exchanges.find(({ at }) => first?.reply && at > first.reply.at + ROUND);
-  return first && second?.reply && evidence.workedOnAfter(turn, second.reply.at) > REACTION ? [first, second] : undefined;
+  const second = exchanges.find(({ at }) => first?.reply && at > first.reply.at + ROUND_TRIP);
+  return first && second?.reply && evidence.workedOnAfter(turn, second.reply.at) > REACTION_TIME ? [first, second] : undefined;
 };
 
 type IsRenewal = (exchange: Exchange) => boolean;
@@ -71,7 +67,7 @@ const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): A
   // The renewals of another hold, or of a key that was taken again, are no refusals.
   if (evidence.turnsAt({ owner: process, key }, change.at, end).length > 1 || !turn.asked) return undefined;
   const own = evidence.ownEntries(turn, change.at, end);
-  if (storesOf(own.filter(({ to }) => to > change.at + ROUND)).size >= quorum) return undefined;
+  if (storesOf(own.filter(({ to }) => to > change.at + ROUND_TRIP)).size >= quorum) return undefined;
   const answered = evidence
     .lockExchanges(process, change.at, end)
     .filter((exchange) => exchange.reply && !exchange.reply.error && isRenewal(exchange));

@@ -4,9 +4,9 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { nanos } from '../../model/time.ts';
+import { nearlyAll, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Entry, Exchange } from './entries.ts';
-import { type Evidence, LAG, lastWrite, renewalsOf } from './evidence.ts';
-import { REACTION } from './heed-refusal.ts';
+import { type Evidence, lastWrite, renewalsOf } from './evidence.ts';
 import type { Loss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 import type { HeldTurn } from './turns.ts';
@@ -19,7 +19,7 @@ const metMinorityFault = ({ turn, entry, change }: Loss, evidence: Evidence): bo
     renewals.some(({ node, exchange }) => node === server && exchange?.reply && exchange.at > healedAt && exchange.reply.at < change.at);
   const hit = new Set(faults.flatMap((fault) => evidence.run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault))));
   // Any pause can make the last renewal time out. An earlier one matters only if it took much of the lease.
-  const lastRenewedAt = Math.max(turn.from, evidence.earliest(lastWrite(entry, change.at)) - LAG);
+  const lastRenewedAt = Math.max(turn.from, evidence.earliest(lastWrite(entry, change.at)) - RECORDING_LAG);
   const wasHeldUp =
     faults.some(({ targets }) => targets.some(isContenderName)) ||
     evidence.paused(turn.process, lastRenewedAt, change.at) > 0 ||
@@ -33,7 +33,7 @@ const earlyRelease = (loss: Loss, evidence: Evidence): Accusation | undefined =>
   if (change.what !== 'deleted' || change.by !== process || evidence.earliest(change) < entered.at || exited?.how === 'left')
     return undefined;
   // A lock may give its key up when it cannot renew it, if it tells its holder at once.
-  const isSilent = evidence.workedOnAfter(turn, change.at) > REACTION + LAG && !turn.wasRefusedExtension;
+  const isSilent = evidence.workedOnAfter(turn, change.at) > REACTION_TIME + RECORDING_LAG && !turn.wasRefusedExtension;
   if (!isSilent && !(turn.asked && metMinorityFault(loss, evidence))) return undefined;
   return {
     name: 'continuity:early-release',
@@ -78,7 +78,7 @@ const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Acc
     evidence.faultsOn(process, from, change.at).length === 0 &&
     evidence.paused(process, from, change.at) < (change.at - since) / 10 &&
     !evidence.hasLostConnection(process, entered.at, change.at);
-  if (!isUndisturbed || change.at - since < (evidence.run.lock.lease ?? evidence.run.lock.session ?? 0) * 0.9) return undefined;
+  if (!isUndisturbed || change.at - since < nearlyAll(evidence.run.lock.lease ?? evidence.run.lock.session ?? 0)) return undefined;
   // A lock may limit its renewals on purpose. So another hold must show that it renews more often, and sooner.
   for (const earlier of evidence.holds.filter((other) => other.entered.at < entered.at && other.process === process)) {
     const [kept] = evidence.ownEntries(earlier, earlier.entered.at);

@@ -2,14 +2,12 @@
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
+import { BUSY_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Entry } from './entries.ts';
-import { type Evidence, LAG, lastWrite, renewalsOf, storesOf } from './evidence.ts';
+import { type Evidence, lastWrite, renewalsOf, storesOf } from './evidence.ts';
 import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
 import { patienceOf, type Stall } from './stalls.ts';
 import type { HeldTurn, Turn } from './turns.ts';
-
-/** What a busy server may need beyond a lease or a session. */
-export const GRACE: Nanos = nanos(1_500);
 
 /** The turns of the entry's owner that were under way when it was created. */
 const makersOf = (entry: Entry, evidence: Evidence): Turn[] => evidence.turnsAt(entry, evidence.earliest(entry.created));
@@ -28,11 +26,11 @@ const endOf = (turn: Turn | undefined, before: Nanos, evidence: Evidence): Accus
 const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined => {
   const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
     const idleSince = (exchange?.at ?? 0) - nanos(ttl ?? Number.POSITIVE_INFINITY);
-    return exchange && idleSince > entry.from && evidence.turnsAt(entry, idleSince, exchange.at + LAG).length === 0;
+    return exchange && idleSince > entry.from && evidence.turnsAt(entry, idleSince, exchange.at + RECORDING_LAG).length === 0;
   });
   const turn = renewal && lastTurn(entry, renewal.at, evidence);
   // A self-driven program does not report an attempt, so it may still be about to enter.
-  if (!renewal || !turn || renewal.at + LAG > evidence.end) return undefined;
+  if (!renewal || !turn || renewal.at + RECORDING_LAG > evidence.end) return undefined;
   const [maker] = makersOf(entry, evidence);
   const wasReentered = maker !== undefined && !maker.entered && maker.asker === turn.asker && turn.entered !== undefined;
   return {
@@ -53,14 +51,14 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, evidence: Evidence): boo
   const hasSuccessor = evidence
     .entriesOfKey(entry.key, to)
     .some((other) => other.owner === entry.owner && other.node === entry.node && other.from > entry.from);
-  return makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + GRACE) || (entry.created.queued === true && hasSuccessor);
+  return makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) || (entry.created.queued === true && hasSuccessor);
 };
 
 const blocking = (stall: Stall, evidence: Evidence): Accusation | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
-  if (to - from - evidence.paused(waiter.process, from, to) < patienceOf(evidence) + GRACE) return undefined;
-  const lasting = evidence.entriesOfKey(waiter.key, from + LAG).filter((entry) => entry.to >= to - LAG);
+  if (to - from - evidence.paused(waiter.process, from, to) < patienceOf(evidence) + BUSY_DELAY) return undefined;
+  const lasting = evidence.entriesOfKey(waiter.key, from + RECORDING_LAG).filter((entry) => entry.to >= to - RECORDING_LAG);
   if (storesOf(lasting).size <= (evidence.quorum === 1 ? 0 : evidence.stores.length - evidence.quorum)) return undefined;
   const [entry] = lasting;
   if (entry?.owner === undefined || evidence.run.begin.staysWhenFree || !evidence.isMutex) return undefined;
@@ -94,26 +92,23 @@ const blocking = (stall: Stall, evidence: Evidence): Accusation | undefined => {
       };
 };
 
-/** A release needs this much time without a fault, and the key this much time to live. */
-const TIME_TO_RELEASE: Nanos = nanos(400);
-
 const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evidence: Evidence): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
-  const own = evidence.ownEntries(turn, exited.at).filter(({ from }) => from < entered.at + LAG);
+  const own = evidence.ownEntries(turn, exited.at).filter(({ from }) => from < entered.at + RECORDING_LAG);
   const [entry] = own;
   if (!entry || storesOf(own).size < evidence.quorum || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
   const write = lastWrite(entry, exited.at);
   const timeLeft = entry.to - exited.at;
   // A lock may skip its release when its lease is nearly over by its own clock.
-  if (timeLeft - evidence.paused(process, exited.at, entry.to) < Math.max(TIME_TO_RELEASE, (entry.to - evidence.earliest(write)) / 3))
+  if (timeLeft - evidence.paused(process, exited.at, entry.to) < Math.max(REACTION_TIME, (entry.to - evidence.earliest(write)) / 3))
     return undefined;
-  const sent = evidence.lockExchanges(process, turn.asked ? exited.at : Math.max(entry.from, exited.at - LAG), entry.to);
-  const isLinkWorking = sent.some(({ at, reply }) => at > exited.at && reply && !reply.error && reply.at + TIME_TO_RELEASE < entry.to);
+  const sent = evidence.lockExchanges(process, turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG), entry.to);
+  const isLinkWorking = sent.some(({ at, reply }) => at > exited.at && reply && !reply.error && reply.at + REACTION_TIME < entry.to);
   // A cancellation does not hinder the release that the program repeats. Nor does a slow link that has carried a later request in time.
   const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean => !cancels && !(delaysLinks && isLinkWorking);
   const isDisturbed =
-    evidence.faultsOn(process, exited.at, exited.at + TIME_TO_RELEASE).some(({ kind }) => hinders(effectsOf(kind))) ||
+    evidence.faultsOn(process, exited.at, exited.at + REACTION_TIME).some(({ kind }) => hinders(effectsOf(kind))) ||
     evidence.hasLostConnection(process, Math.min(entry.from, entered.at), entry.to) ||
     evidence.turnsAt(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
   if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) return undefined;
@@ -124,7 +119,7 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evide
     text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until it expired.`,
     advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
     proof: [changeLine(entry.created), ...endLine(turn), changeLine(entry.ended, 'no release was sent')],
-    faultsSince: entry.from - GRACE,
+    faultsSince: entry.from - BUSY_DELAY,
   };
 };
 

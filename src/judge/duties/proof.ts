@@ -3,21 +3,20 @@ import { type BreachName, classOf, type ProofLine } from '../../model/duty.ts';
 import type { CheckName } from '../../model/expectation.ts';
 import { processOf } from '../../model/life.ts';
 import { span } from '../../model/phrases.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import type { Nanos } from '../../model/time.ts';
+import { ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { Change, Exchange } from './entries.ts';
 import type { Evidence } from './evidence.ts';
 import type { Turn } from './turns.ts';
 
-/** A shorter delay is not worth a word. */
-const NOTABLE: Nanos = nanos(100);
 const FAULTS_SHOWN = 2;
 
 const nameOf = ({ key, entry }: Change): string => (entry === undefined ? key : `${entry} in ${key}`);
 
 export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change] }: Exchange, remark?: string): ProofLine => {
-  const arrival = change && change.at - at > NOTABLE ? `arrived after ${span(at, change.at)}` : undefined;
-  const delivery = reply && reply.at - (change?.at ?? at) > NOTABLE ? `answered after ${span(at, reply.at)}` : undefined;
+  const arrival = change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
+  const delivery = reply && reply.at - (change?.at ?? at) > ROUND_TRIP ? `answered after ${span(at, reply.at)}` : undefined;
   return {
     at,
     line,

@@ -5,8 +5,9 @@
  */
 import type { TimeSpan } from '../../history/time-span.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
+import { RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Change, Entry, NeededRecord } from './entries.ts';
-import { type Evidence, indexBy, LAG } from './evidence.ts';
+import { type Evidence, indexBy } from './evidence.ts';
 import { keepAlives } from './keep.ts';
 import { NEVER, type Turn } from './turns.ts';
 
@@ -23,13 +24,13 @@ const changesOf = ({ created, updates, ended }: Entry): Change[] => [created, ..
 
 const isRoutineEntry = (entry: Entry, evidence: Evidence): boolean => {
   const isInTurn = (update: Change): boolean =>
-    evidence.turnsAt(entry, evidence.earliest(update), evidence.earliest(update) + LAG).length > 0;
+    evidence.turnsAt(entry, evidence.earliest(update), evidence.earliest(update) + RECORDING_LAG).length > 0;
   return entry.ended?.what === 'deleted' && changesOf(entry).every(({ by }) => by === entry.owner) && entry.updates.every(isInTurn);
 };
 
 const isRoutineTurn = (turn: Turn, evidence: Evidence): boolean =>
   turn.to !== NEVER &&
-  evidence.ownEntries(turn, turn.from, turn.to).every((entry) => entry.to >= turn.to - LAG && isRoutineEntry(entry, evidence));
+  evidence.ownEntries(turn, turn.from, turn.to).every((entry) => entry.to >= turn.to - RECORDING_LAG && isRoutineEntry(entry, evidence));
 
 /** The first release of each shape. They show what a missing release would look like. */
 const precedentReleases = ({ entries }: Evidence): Entry[] => {
@@ -77,7 +78,7 @@ export const neededOf = (evidence: Evidence): Needed => {
   const hasEntry = (entry: Entry): boolean => entry.to >= recentSince || entries.has(entry);
   // Without its turns, an entry would seem to be renewed for nobody.
   for (const entry of evidence.entries.filter(hasEntry))
-    for (const turn of evidence.turnsAt(entry, evidence.earliest(entry.created), entry.to + LAG)) turns.add(turn);
+    for (const turn of evidence.turnsAt(entry, evidence.earliest(entry.created), entry.to + RECORDING_LAG)) turns.add(turn);
 
   const trafficOf = indexBy(traffic, ({ process }) => process);
   return {

@@ -2,7 +2,8 @@
 import type { TimeSpan } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { Evidence } from './evidence.ts';
 import { SpanIndex } from './span-index.ts';
 import type { Turn } from './turns.ts';
@@ -12,16 +13,11 @@ export interface Stall extends TimeSpan {
   readonly turns: readonly [Turn, ...Turn[]];
 }
 
-/** An asker that is refused, and asks again within this time, still waits. */
-const RETRY: Nanos = nanos(1_500);
-/** No duty is judged on a shorter stall. */
-const SHORTEST: Nanos = nanos(1_000);
-
 const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]] }[] = [];
   for (const turn of turns) {
     const [last, to] = [waits.at(-1), Math.min(turn.entered?.at ?? turn.to, end)];
-    if (!last || last.turns.at(-1)?.entered || turn.from - last.to > RETRY) waits.push({ from: turn.from, to, turns: [turn] });
+    if (!last || last.turns.at(-1)?.entered || turn.from - last.to > BUSY_DELAY) waits.push({ from: turn.from, to, turns: [turn] });
     else {
       last.turns.push(turn);
       last.to = to;
@@ -34,7 +30,7 @@ const without = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
   const parts: Stall[] = [];
   let { from } = stall;
   for (const span of [...busy, { from: stall.to, to: stall.to }]) {
-    if (span.from - from > SHORTEST) parts.push({ ...stall, from, to: span.from });
+    if (span.from - from > BUSY_DELAY) parts.push({ ...stall, from, to: span.from });
     from = Math.max(from, span.to);
   }
   return parts;
@@ -53,7 +49,7 @@ export const stallsIn = ({ turns, holds, run, end }: Evidence): Stall[] => {
   );
   return [...askers.values()]
     .flatMap((ofAsker) => waitsOf(ofAsker, end))
-    .filter(({ from, to }) => to - from > SHORTEST)
+    .filter(({ from, to }) => to - from > BUSY_DELAY)
     .flatMap((wait) => without(wait, busy.touching(wait.from, wait.to)));
 };
 

@@ -4,13 +4,11 @@ import { storedTimes } from '../../history/stored-times.ts';
 import type { BreachName } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { millis, type Nanos, nanos } from '../../model/time.ts';
+import { CLOCK_ERROR, RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Change, Entry } from './entries.ts';
-import { type Evidence, LAG, lastWrite } from './evidence.ts';
+import { type Evidence, lastWrite } from './evidence.ts';
 import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
 import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
-
-/** Two servers' clocks, and two lines of the tap, agree on an expiry to this much. */
-const ROUNDING: Nanos = nanos(20);
 
 const WRONGS = {
   deleted: { name: 'release:foreign-delete', verb: 'deleted', action: 'delete' },
@@ -31,12 +29,14 @@ const holdOn = (entry: Entry, at: Nanos, evidence: Evidence): HeldTurn | undefin
 /** The age from which a record may count as expired. If its value has a time, its time to live may be a mere clean-up. */
 const earliestEndOf = ({ key, node, owner }: Entry, write: Change, evidence: Evidence): Nanos => {
   const { begin, lock } = evidence.run;
-  const fields = evidence.entriesOfKey(key, write.at - LAG, write.at + LAG).filter((other) => other.node === node && other.owner === owner);
+  const fields = evidence
+    .entriesOfKey(key, write.at - RECORDING_LAG, write.at + RECORDING_LAG)
+    .filter((other) => other.node === node && other.owner === owner);
   const now = Date.parse(begin.startedAt) + millis(write.at);
-  const times = fields.flatMap((field) => storedTimes(lastWrite(field, write.at + LAG).value, now));
-  if (times.length === 0) return write.ttl === undefined || lock.hiddenLease !== undefined ? LAG : nanos(write.ttl) / 2;
+  const times = fields.flatMap((field) => storedTimes(lastWrite(field, write.at + RECORDING_LAG).value, now));
+  if (times.length === 0) return write.ttl === undefined || lock.hiddenLease !== undefined ? RECORDING_LAG : nanos(write.ttl) / 2;
   const stored = Math.max(...times.map(({ ahead, isWholeSeconds }) => ahead - (isWholeSeconds ? 1_000 : 0)));
-  return Math.max(LAG, nanos(Math.min(stored, write.ttl ?? stored)) / 2);
+  return Math.max(RECORDING_LAG, nanos(Math.min(stored, write.ttl ?? stored)) / 2);
 };
 
 /** A contender that acquires may find a record that has expired by the lock's own rule, which the servers do not know. */
@@ -54,10 +54,10 @@ const mayTakeOver = (change: Change, entry: Entry, evidence: Evidence): boolean 
 
 const prolongs = (change: Change, entry: Entry, evidence: Evidence): boolean => {
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
-  if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + ROUNDING) return false;
+  if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + CLOCK_ERROR) return false;
   // A key with entries of several contenders has one time to live.
   return !evidence
-    .entriesOfKey(entry.key, change.at, change.at + ROUNDING)
+    .entriesOfKey(entry.key, change.at, change.at + CLOCK_ERROR)
     .some(({ owner, node }) => owner === change.by && node === entry.node);
 };
 
@@ -79,7 +79,7 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
   const means = isRedis(evidence.run.begin) ? (isAcquire ? 'SET … NX PX, or a script' : 'a script') : 'a conditional request';
   // A proof lists requests as they were sent, and those of one moment as the server ran them.
   const wasOvertaken = exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
-  const isRace = wasOvertaken && change.at - exchange.at < ROUNDING;
+  const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
   return {
     name,
     contenders: [culprit, victim.asker],

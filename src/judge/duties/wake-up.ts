@@ -2,20 +2,16 @@
 import type { TimeSpan } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
-import { type Nanos, nanos } from '../../model/time.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BUSY_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Entry, Exchange } from './entries.ts';
-import { type Evidence, LAG } from './evidence.ts';
+import type { Evidence } from './evidence.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
 import type { Turn } from './turns.ts';
 
-/** A waiter that is notified of a release takes the lock within this time, also on a busy machine. */
-const PROMPT: Nanos = nanos(1_500);
 /** Any waiter may take so many times as long as its slowest handover without a fault. */
 const SLOWDOWN = 3;
-
-/** A client has loaded a forgotten script again within this time. */
-const RELOAD: Nanos = nanos(3_000);
 
 /** Errors of a server that cannot grant a lock to anybody. */
 const UNREADY = /^(LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|TRYAGAIN|OOM|MISCONF|BUSY)/;
@@ -33,11 +29,12 @@ const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, ev
   const from = Math.max(stalledAt, evidence.watchedSince(to));
   if (from >= to) return undefined;
   // The grant that ends the stall is in nobody's way.
-  const entries = evidence.entriesOfKey(key, from - LAG, to - LAG);
-  const [first] = entries.filter((entry) => entry.to >= to - LAG);
+  const entries = evidence.entriesOfKey(key, from - RECORDING_LAG, to - RECORDING_LAG);
+  const [first] = entries.filter((entry) => entry.to >= to - RECORDING_LAG);
   if (first && !(first.created.queued && first.owner === process)) return undefined;
   // An owner that has queued again waits behind its own abandoned entry.
-  if (first && entries.some((entry) => entry.owner === process && entry.from > first.from && entry.to >= to - LAG)) return undefined;
+  if (first && entries.some((entry) => entry.owner === process && entry.from > first.from && entry.to >= to - RECORDING_LAG))
+    return undefined;
   const last = entries
     .filter((entry) => entry.from < (first?.from ?? to) && entry !== first)
     .toSorted((one, other) => other.to - one.to)[0];
@@ -63,7 +60,7 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
     evidence.exchanges(process, from, stall.to).some(({ listens }) => listens) &&
     !evidence.hasLostConnection(process, from, stall.to) &&
     evidence.turns.every((turn) => turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to);
-  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? PROMPT : evidence.run.lock.longestWait);
+  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? BUSY_DELAY : evidence.run.lock.longestWait);
 };
 
 /** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can mend NOSCRIPT. */
@@ -77,7 +74,7 @@ const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evi
   const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = last.reply?.text.split(' ')[0];
-  if (to - from < (error === 'NOSCRIPT' ? RELOAD + evidence.paused(process, from, to) : bound)) return undefined;
+  if (to - from < (error === 'NOSCRIPT' ? 2 * BUSY_DELAY + evidence.paused(process, from, to) : bound)) return undefined;
   return {
     name: 'liveness:never-granted',
     contenders: [asker],
@@ -128,16 +125,16 @@ const adviceOnSleep = (seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 
 const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
   const { to, turns } = stall;
   const { from, last, place } = opening;
-  const turn = turns.findLast((one) => one.from <= from + LAG) ?? turns[0];
+  const turn = turns.findLast((one) => one.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
-  const cutOffAt = evidence.lastLostConnection(process, turn.from, to - LAG);
+  const cutOffAt = evidence.lastLostConnection(process, turn.from, to - RECORDING_LAG);
   const connectedAt = cutOffAt === undefined ? from : evidence.exchanges(process, cutOffAt, to).find(({ reply }) => reply)?.at;
   const asleepSince = Math.max(from, connectedAt ?? from);
-  const sent = evidence.lockExchanges(process, asleepSince, to - LAG);
-  const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < asleepSince + PROMPT / 2);
+  const sent = evidence.lockExchanges(process, asleepSince, to - RECORDING_LAG);
+  const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
   if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, evidence)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, evidence);
-  const before = evidence.lockExchanges(process, turn.from, to - LAG).slice(-2);
+  const before = evidence.lockExchanges(process, turn.from, to - RECORDING_LAG).slice(-2);
   // The lock may have become free while a fault was still on.
   const freed = (last ?? evidence.entriesOfKey(key, turn.from, from).findLast(({ owner }) => owner !== process))?.ended;
   const undoing = before.find(({ changes }) => !place && changes.some(({ what }) => what === 'deleted'));
@@ -147,7 +144,7 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
     key,
     text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${place ? '' : `${asker} `}did not take the lock.`,
     advice: adviceOnSleep({
-      isSilentSinceCut: cutOffAt !== undefined && evidence.lockExchanges(process, cutOffAt, to - LAG).length === 0,
+      isSilentSinceCut: cutOffAt !== undefined && evidence.lockExchanges(process, cutOffAt, to - RECORDING_LAG).length === 0,
       hasUndone: undoing !== undefined,
       listens: cutOffAt === undefined && evidence.exchanges(process, turn.from, to).some(({ listens }) => listens),
     }),

@@ -6,6 +6,7 @@ import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { duration, list, span } from '../../model/phrases.ts';
 import { millis } from '../../model/time.ts';
+import { nearlyAll } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isUngranted } from '../cause/breach.ts';
 import {
@@ -185,7 +186,7 @@ const describeLongHold = (
   const lease = hiddenLease ?? firstLeaseEnd - start;
   const renewal = extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < lostAt);
   // A lease in the value is only known to have ended once it is old enough.
-  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewal?.sentAt ?? start) < 0.9 * lease)
+  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewal?.sentAt ?? start) < nearlyAll(lease))
     return `${contender} stayed inside after its key had gone.`;
   if (hold.end !== 'exit' || hold.lossReported || facts.faultsAround(contender, start, lostAt).length > 0)
     return `${contender} stayed inside after its lease had ended.`;

@@ -4,8 +4,8 @@ import type { Hold } from '../../history/holds.ts';
 import type { Begin } from '../../model/event.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
+import { LEASE_DATING_ERROR } from '../../model/tolerances.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
-import { CHANGE_TOLERANCE } from '../checkers/overlap/service-overlaps.ts';
 import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
 
@@ -16,16 +16,16 @@ const lossOf = (hold: Hold, moment: Nanos, narrator: Narrator): string | undefin
   const { removal, end, copy } = lease;
   if (removal?.by !== undefined && removal.at <= moment)
     return `${removal.by === copy ? 'its own copy' : removal.by} removed the key ${narrator.at(removal.at)}`;
-  if (removal && removal.at + CHANGE_TOLERANCE < end && removal.at <= moment)
+  if (removal && removal.at + LEASE_DATING_ERROR < end && removal.at <= moment)
     return `the server dropped the key ${narrator.at(removal.at)}`;
-  return end - CHANGE_TOLERANCE <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
+  return end - LEASE_DATING_ERROR <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
 };
 
 export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
   const { begin, leases } = narrator.facts.run;
   const grantedAt = (hold: Hold): Nanos => leases.of(hold)?.grantedAt ?? hold.enterAt;
   const [earlier, later] = grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
-  const isLate = earlier.enterAt - grantedAt(earlier) > CHANGE_TOLERANCE;
+  const isLate = earlier.enterAt - grantedAt(earlier) > LEASE_DATING_ERROR;
   const loss = lossOf(earlier, later.enterAt, narrator);
   const start = `${earlier.contender} got ${earlier.key} ${narrator.at(isLate ? grantedAt(earlier) : earlier.enterAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faults = faultsBefore(entering.enterAt, narrator);

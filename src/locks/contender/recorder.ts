@@ -1,11 +1,11 @@
 /** Writes a contender's events to the history, and records gaps in which its event loop did not run. */
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body } from '../../model/event.ts';
-import { type Clock, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, millis, type Nanos } from '../../model/time.ts';
+import { SHORTEST_GAP } from '../../model/tolerances.ts';
 
-/** A gap begins up to this long before the pause. It must stay below the tolerance in history/grant.ts. Each tick wakes the process. */
-const TICK = 20;
-const GAP = nanos(50);
+/** A gap begins up to this long before the pause. The judge allows for half of the shortest gap. Each tick wakes the process. */
+const TICK = 0.4 * millis(SHORTEST_GAP);
 
 export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
@@ -49,13 +49,13 @@ export class Recorder implements Disposable {
 
   /** Whether the event loop has not run for a while, so that messages handled now may be old. */
   get standsStill(): boolean {
-    return this.#clock.now() - this.#lastTick > GAP;
+    return this.#clock.now() - this.#lastTick > SHORTEST_GAP;
   }
 
   #tick(): void {
     const now = this.#clock.now();
     const used = cpu();
-    if (now - this.#lastTick > GAP) {
+    if (now - this.#lastTick > SHORTEST_GAP) {
       this.#writer.append({ type: 'gap', from: this.#lastTick, to: now, cpu: used - this.#lastCpu }, now);
       this.#wrote();
       void this.recordIfInside?.();

@@ -3,11 +3,13 @@ import type { HistoryWriter } from '../../history/writer.ts';
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
+import { millis } from '../../model/time.ts';
+import { CLEANUP_TIME, CLOCK_ERROR } from '../../model/tolerances.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { QueueEntries } from './queue-entries.ts';
 
 /** A little longer than the check `residue` allows. */
-const RESIDUE_GRACE: Millis = 550;
+const RESIDUE_GRACE: Millis = millis(CLEANUP_TIME + CLOCK_ERROR);
 
 interface ObserverOptions {
   readonly cluster: Cluster;

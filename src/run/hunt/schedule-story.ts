@@ -6,6 +6,8 @@ import { type Expectation, holds, mayViolate } from '../../model/expectation.ts'
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { contenderNames, type Range, type Role, type Servers, type Step, type Story, type Workload } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
+import { millis } from '../../model/time.ts';
+import { BACKOFF, ROUND_TRIP } from '../../model/tolerances.ts';
 import { can } from '../../model/topology.ts';
 import { VICTIM } from '../../model/trial.ts';
 import type { HuntGround } from './ground.ts';
@@ -18,11 +20,11 @@ const FIRST_HOLDER = 'c3';
 
 const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
 /** Long enough for a request to be on its way. */
-const SENT: Millis = 100;
+const SENT: Millis = millis(ROUND_TRIP);
 /** Longer than clients usually wait for a connection. */
 const CONNECTED: Millis = 2_500;
-/** Longer than the check of liveness tolerates a free lock that nobody gets. */
-const STANDSTILL: Millis = 3_500;
+/** The check of liveness tolerates a free lock that nobody gets for a lease and this long. */
+const STANDSTILL: Millis = millis(BACKOFF);
 const LONG_LEASE: Millis = 15_000;
 
 export const storyOf = (schedule: Schedule, ground: HuntGround): Story => {

@@ -1,6 +1,5 @@
 /** Adapts a story to a custom lock: to its lease, its traits, and what a program can be made to do. */
 
-import { BACKOFF } from '../../history/lock-model.ts';
 import { type CustomLock, hasHiddenLease, hasLease, isSelfDriven, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { holds } from '../../model/expectation.ts';
@@ -8,6 +7,8 @@ import { duration } from '../../model/phrases.ts';
 import { DEFAULT_LIMIT, hasTrials, isLongWork, type Role, type Step, type Story } from '../../model/scenario.ts';
 import { isSteered } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
+import { millis } from '../../model/time.ts';
+import { BACKOFF } from '../../model/tolerances.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -220,7 +221,7 @@ const withoutKeyChecks: Adapter = (story, target) =>
   waitsUntilDurable(target) || target.traits.staysWhenFree ? mapSteps(story, ({ losesKey: _, ...step }) => step) : story;
 
 /** A waiter that backs off makes its next attempt within this time. */
-const NEXT_ATTEMPT: Millis = BACKOFF + 1_000;
+const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
 
 const withTimeToBackOff: Adapter = (story) => {
   const { recovery, expect } = story;

@@ -4,11 +4,10 @@ import type { RunState } from '../../../history/run-state.ts';
 import { type EventOf, FOR_EVER } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
+import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 
 const ELECTIONS_REMEMBERED = 100;
-/** The time for an election, and for the new leader to notice an expired lease. */
-const ELECTION_TIME: Nanos = nanos(2_000);
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -79,7 +78,7 @@ export class BlockingKeys {
   endAfter(lastSign: Nanos): Nanos {
     const { outlivesOwner } = this.#run.lock;
     const restarted = (end: Nanos, election: Nanos): Nanos =>
-      election < end ? Math.max(end, election + outlivesOwner + ELECTION_TIME) : end;
+      election < end ? Math.max(end, election + outlivesOwner + SERVER_DELAY) : end;
     return this.#elections.reduce(restarted, lastSign + outlivesOwner);
   }
 

@@ -1,11 +1,11 @@
 /** Liveness: the lock recovers from the faults, has no standstill, and answers every attempt. */
 
-import { BACKOFF } from '../../../history/lock-model.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { BACKOFF, BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { CheckResult, CheckVerdict, Finding } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
@@ -19,9 +19,6 @@ import { SilentServers } from './silent-servers.ts';
 import { type StandstillSummary, Standstills } from './standstills.ts';
 
 const DEATHS_REMEMBERED = 100;
-
-/** A lock that was asked for later than this before a limit had no fair chance to keep it. */
-const JUST_ASKED: Nanos = nanos(1_000);
 
 export class Liveness implements Checker {
   readonly name = 'liveness';
@@ -114,7 +111,7 @@ export class Liveness implements Checker {
       contenders: [],
       lines: [...this.#missedSteps, line],
       counts: why === undefined,
-      lasts: within >= BACKOFF && at - this.#enteredAt > this.#run.lock.longestWait,
+      lasts: nanos(within) >= BACKOFF && at - this.#enteredAt > this.#run.lock.longestWait,
       ...(why !== undefined && { why }),
     });
     if (why !== undefined && why === this.#blockingKeys.excuseAt(at)) this.#excused = finding;
@@ -133,7 +130,7 @@ export class Liveness implements Checker {
   /** Programs that end again and again are no such case: their lock may be the reason. */
   #hadOnlyRestarted(from: Nanos, to: Nanos): boolean {
     const restarted = this.#deaths.filter(({ at }) => at >= from).map(({ contender }) => contender);
-    const hasJustAsked = to - (this.#times.waitingSince ?? Number.NEGATIVE_INFINITY) < JUST_ASKED;
+    const hasJustAsked = to - (this.#times.waitingSince ?? Number.NEGATIVE_INFINITY) < BUSY_DELAY;
     return hasJustAsked && restarted.length > 0 && new Set(restarted).size === restarted.length;
   }
 

@@ -3,14 +3,12 @@ import { ALL_PERMITS } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { plural, span } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { BACKOFF } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 import type { StallFinding } from '../hold-findings.ts';
 import type { BlockingKeys } from './blocking-keys.ts';
 import { PolledRefusals } from './polled-refusals.ts';
-
-/** Contenders must have been refused for this long after every lease of the dead had ended. */
-const PATIENCE: Nanos = nanos(5_000);
 
 export class LostPermits {
   readonly #run: RunState;
@@ -56,7 +54,7 @@ export class LostPermits {
     const { permits = 1 } = this.#run.contract;
     if (!start || !refusal || this.#mostInside >= permits) return;
     const blockedUntil = Math.max(this.#blockingKeys.until, this.#blockingKeys.endAfter(this.#blockingKeys.faultAt));
-    if (refusal.at - Math.max(start.at, blockedUntil) < PATIENCE) return;
+    if (refusal.at - Math.max(start.at, blockedUntil) < BACKOFF) return;
     const lost = plural(permits - this.#mostInside, 'permit', 'permits');
     this.finding = {
       check: 'liveness',

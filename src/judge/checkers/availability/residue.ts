@@ -6,13 +6,12 @@ import type { RunState } from '../../../history/run-state.ts';
 import { type EventOf, FOR_EVER } from '../../../model/event.ts';
 import { duration, list, plural, span } from '../../../model/phrases.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { CLEANUP_TIME } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { KeyOwners, type ObservedValue } from './key-owners.ts';
 
-/** A key may stay this long after its owner released it or was refused. */
-const GRACE: Nanos = nanos(500);
 /** Servers may prolong a lease, such as after an election, but never to twice its length. */
 const MOST_PROLONGED = 2;
 /** Keys without a TTL that are remembered. */
@@ -119,12 +118,12 @@ export class Residue implements Checker {
   /** A key whose owner is done with it, or has tried to release it. */
   #leftBehind(key: string, { node, value, pttl }: ObservedCopy, from: Nanos): string | undefined {
     const done = this.#keyOwners.doneWith(key, value);
-    if (!done || from - done.at <= GRACE || !this.#isHealthySince(node, done.since)) return undefined;
+    if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) return undefined;
     // A request that timed out in the tap may have arrived after its release.
     if (this.#run.pauses.starvedTap(done.since, from)) return undefined;
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
-      const isRenewed = this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + GRACE;
+      const isRenewed = this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + CLEANUP_TIME;
       const renewed = isRenewed ? ', and something renews it' : '';
       return `${unconfirmed.contender} was to release ${key} ${span(unconfirmed.since, from)} ago, and has not: its key is still on ${node}${renewed}.`;
     }
@@ -145,7 +144,7 @@ export class Residue implements Checker {
   /** A dead contender's key may stay for one lease, and no longer. */
   #leftByTheDead(key: string, { node, value, pttl = 0 }: ObservedCopy, from: Nanos): string | undefined {
     if (this.#ttl === undefined || pttl <= MOST_PROLONGED * this.#ttl) return undefined;
-    const owners = this.#keyOwners.deadOwnersOf(key, value, from - GRACE);
+    const owners = this.#keyOwners.deadOwnersOf(key, value, from - CLEANUP_TIME);
     if (owners.length === 0) return undefined;
     const lease = duration(this.#ttl);
     return `${owners.join(' or ')} died while acquiring ${key}, and left a key on ${node} that stays for another ${duration(pttl)}: a lease is ${lease}.`;
@@ -158,7 +157,7 @@ export class Residue implements Checker {
       const copies = copiesLeft.filter((copy) => copy.value === value);
       const age = nanos((this.#ttl ?? 0) - Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl)));
       const id = idOf(key, value);
-      if (this.#ttl === undefined || copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER) || age <= GRACE) continue;
+      if (this.#ttl === undefined || copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER) || age <= CLEANUP_TIME) continue;
       if (this.#strays.has(id) || this.#strays.size >= KEYS_REMEMBERED || !this.#keyOwners.isOwnerless(observed, value, age)) continue;
       const cause = this.#keyOwners.wasUnanswered(key, from - age) ? ': a request that had timed out arrived late' : '';
       const text = `${list(copies.map(({ node }) => node))} had a key ${key} for ${duration(millis(age))} that nobody was granted${cause}.`;

@@ -6,12 +6,10 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { ServerState } from '../../../history/server-state.ts';
 import type { EventOf, NodeAnswer } from '../../../model/event.ts';
 import { list, span } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { TIME_TO_FOLLOW } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
-
-/** Clients may notice a promotion late, and then wait before they connect again. */
-const TIME_TO_FOLLOW: Nanos = nanos(20_000);
 
 interface SeenPromotion {
   readonly node: string;

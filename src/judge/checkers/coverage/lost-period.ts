@@ -4,11 +4,9 @@ import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { lateTimerOf } from '../../../model/period.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
+import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 import { mustMeet } from './required-faults.ts';
-
-/** A program's request follows its timer within this time. */
-const TIMER_DELAY: Nanos = nanos(1_500);
 
 export class LostPeriod {
   readonly #run: RunState;
@@ -38,7 +36,7 @@ export class LostPeriod {
     request: ({ at }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
       const delay = at - this.#periods.startOf(this.#period) - nanos(lateTimerOf(this.#periods.period));
-      if (delay >= 0 && delay < TIMER_DELAY) this.#asked(at);
+      if (delay >= 0 && delay < BUSY_DELAY) this.#asked(at);
     },
   };
 

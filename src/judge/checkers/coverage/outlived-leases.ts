@@ -8,14 +8,13 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
+import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 
 /** The lock's own renewals are observed on the servers, four times in each lease. Only a look at the end of the hold is exact (`leaseEnd`). */
 const OBSERVATION_INTERVAL = 1 / 4;
-/** A holder may rightly leave at the very end of its lease. Servers that count in seconds can hide this much of its last renewal. */
-const UNSEEN_RENEWAL: Nanos = nanos(2_000);
 
 export class OutlivedLeases {
   readonly #holds: Holds;
@@ -29,7 +28,7 @@ export class OutlivedLeases {
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
     this.#isTested = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
-    this.#tolerance = Math.max(nanos(ttl) * OBSERVATION_INTERVAL, this.#isLongWork ? 0 : UNSEEN_RENEWAL);
+    this.#tolerance = Math.max(nanos(ttl) * OBSERVATION_INTERVAL, this.#isLongWork ? 0 : SERVER_DELAY);
   }
 
   closed(hold: Hold, line: number): void {

@@ -9,8 +9,9 @@ import { processOf } from '../../../model/life.ts';
 import { span } from '../../../model/phrases.ts';
 import { keysIn } from '../../../model/service.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
+import { LEASE_DATING_ERROR } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
-import { CHANGE_TOLERANCE, pauseBehindOverrun } from '../overlap/service-overlaps.ts';
+import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
 import { allowsOverrun } from './outlived-leases.ts';
 import { allowsOverlaps } from './unmet-losses.ts';
 
@@ -91,7 +92,7 @@ export class ServiceKeys {
     if (!lease || hold.end !== 'exit' || hold.certainLine === hold.enterLine || leases.mayBeRenewed(lease)) return;
     const removedAt = lease.removal?.by === lease.copy ? undefined : lease.removal?.at;
     const at = Math.min(lease.end, removedAt ?? lease.end);
-    if (at + CHANGE_TOLERANCE < hold.certainAt && this.#losses.length < LOSSES_KEPT) this.#losses.push({ hold, lease, at });
+    if (at + LEASE_DATING_ERROR < hold.certainAt && this.#losses.length < LOSSES_KEPT) this.#losses.push({ hold, lease, at });
     if (!lease.isRenewed) this.#longest = Math.max(this.#longest, hold.certainAt - lease.grantedAt);
   }
 

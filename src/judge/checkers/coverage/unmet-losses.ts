@@ -4,13 +4,10 @@ import type { Hold, Holds, LostLock } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { list, span } from '../../../model/phrases.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import { REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { isOverlap, type Loss, type LossFinding } from '../hold-findings.ts';
-
-/** A holder that leaves this soon after the lock reported its loss has behaved correctly. */
-const IN_TIME: Nanos = nanos(500);
 
 export class UnmetLosses {
   readonly #holds: Holds;
@@ -33,7 +30,7 @@ export class UnmetLosses {
     const loss = this.#open.get(hold);
     if (!loss) return;
     this.#open.delete(hold);
-    const leftInTime = hold.lossReported && hold.endAt - loss.at <= IN_TIME;
+    const leftInTime = hold.lossReported && hold.endAt - loss.at <= REACTION_TIME + RECORDING_LAG;
     // It may have left and released the lock before the observation.
     if (leftInTime || hold.certainLine < loss.line) return;
     this.#findings.add({

@@ -7,10 +7,8 @@ import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
-
-/** Servers that are ready pass a released lock on within this time. */
-const HANDOVER_LIMIT: Nanos = nanos(2_000);
+import type { Nanos } from '../../../model/time.ts';
+import { SERVER_DELAY } from '../../../model/tolerances.ts';
 
 interface HitHold {
   readonly fault: FaultSpan;
@@ -48,7 +46,7 @@ export class UnreadyServers {
   /** The holder that the test released before the servers were seen to be ready after this fault, if any. */
   releasedEarly(fault: FaultSpan): string | undefined {
     const isEarly = ({ hold, wasRefused, nextEnterAt }: HitHold): boolean =>
-      hold.end === 'exit' && !hold.lossReported && !wasRefused && nextEnterAt > hold.endAt + HANDOVER_LIMIT;
+      hold.end === 'exit' && !hold.lossReported && !wasRefused && nextEnterAt > hold.endAt + SERVER_DELAY;
     return this.#hitHolds.find((hit) => hit.fault === fault && isEarly(hit))?.hold.contender;
   }
 }

@@ -6,14 +6,13 @@
 import { type Grant, type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
 import { RecentMap } from '../../../history/recent-map.ts';
 import { processOf } from '../../../model/life.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { CLOCK_ERROR } from '../../../model/tolerances.ts';
 import { LapsedGrants } from './lapsed-grants.ts';
 
 const KEYS_REMEMBERED = 1_000;
 /** For each key. Only periods of at least half a lease are kept. */
 const PERIODS_REMEMBERED = 100;
-/** The error of lease times that are observed on the servers. */
-const TOLERANCE: Nanos = nanos(50);
 
 interface KeyPeriods {
   last: Grant;
@@ -36,7 +35,7 @@ export class FreePeriods {
     const known = this.#keys.get(grant.key);
     const key = known ?? { last: grant, free: [] };
     const from = known ? endOf(known.last, grant.start) : Number.NEGATIVE_INFINITY;
-    if (grant.start - from > this.#shortest - TOLERANCE) key.free.push({ from, to: grant.start });
+    if (grant.start - from > this.#shortest - CLOCK_ERROR) key.free.push({ from, to: grant.start });
     if (key.free.length > PERIODS_REMEMBERED) key.free.shift();
     if (endOf(key.last, grant.start) <= endOf(grant, grant.start)) key.last = grant;
     this.#keys.set(grant.key, key);
@@ -64,7 +63,7 @@ export class FreePeriods {
   #freeFor(length: Nanos, key: string, since: Nanos, until: Nanos): Nanos | undefined {
     const known = this.#keys.get(key);
     const times = known ? [...known.free, { from: endOf(known.last, until), to: until }] : [{ from: since, to: until }];
-    const free = times.findLast(({ from, to }) => Math.min(to, until) - Math.max(from, since) > length - TOLERANCE);
+    const free = times.findLast(({ from, to }) => Math.min(to, until) - Math.max(from, since) > length - CLOCK_ERROR);
     return free && Math.max(free.from, since);
   }
 }

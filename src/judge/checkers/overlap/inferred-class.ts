@@ -5,7 +5,8 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { LEASE_DATING_ERROR, leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 
 /**
@@ -17,24 +18,21 @@ export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): Ov
   const [earlierCopy, laterCopy] = [processOf(earlier.contender), processOf(later.contender)];
   const before = [later.enterAt - lease, later.enterAt] as const;
   const delayed = Math.max(longestOf(faultsHoldingUp(laterCopy, run), ...before), run.pauses.longest(laterCopy, ...before));
-  if (delayed > (2 * lease) / 3) return 'undetermined';
+  if (delayed > lease - renewalInterval(lease)) return 'undetermined';
   const inside = [earlier.enterAt, later.enterAt] as const;
-  if (longestOf(faultsHoldingUp(earlierCopy, run), ...inside) > lease / 3) return 'overrun';
-  if (run.pauses.longest(earlierCopy, ...inside) > lease / 3) return 'undetermined';
+  if (longestOf(faultsHoldingUp(earlierCopy, run), ...inside) > renewalInterval(lease)) return 'overrun';
+  if (run.pauses.longest(earlierCopy, ...inside) > renewalInterval(lease)) return 'undetermined';
   return hasRunOut(earlier, later, run) ? 'overrun' : 'split-brain';
 };
-
-/** Programs stamp no grant, and their lines are read a little later. */
-const LOG_TOLERANCE: Nanos = nanos(100);
 
 /** Whether the earlier lease had run out by itself: it was not seen to be renewed, and no fault of a server can have ended it. */
 const hasRunOut = ({ keyEnd, enterAt, enterLine }: Hold, later: Hold, { lock, faults, begin }: RunState): boolean => {
   const end = keyEnd ?? (begin.unwatched ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY);
-  return end - LOG_TOLERANCE <= later.enterAt && !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0);
+  return end - LEASE_DATING_ERROR <= later.enterAt && !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0);
 };
 
 /** `timeout` was learnt from the next holder, who may ask seldom. The real lease is taken to be at least half as long. */
-export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > timeout / 2;
+export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > leastRemaining(timeout);
 
 /** On unknown servers, the lock may have ended if its holder was held up, or worked for long without renewing it. */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
@@ -45,7 +43,7 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
   // Without a known lease, any fault may have ended the holder's connection, except for a slow network.
   const disconnecting = faults.filter(({ kind }) => !effectsOf(kind).delaysLinks);
   const isHeldUp = Number.isFinite(timeout)
-    ? longestOf([...faults, ...serverFreezes(run)], ...inside) > timeout / 3
+    ? longestOf([...faults, ...serverFreezes(run)], ...inside) > renewalInterval(timeout)
     : longestOf(disconnecting, ...inside) > 0;
   if (isHeldUp) return 'overrun';
   // The later one may have been granted the lock first, and have been paused before it entered.
@@ -53,6 +51,6 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     run.pauses.longest(earlierCopy, ...inside),
     run.pauses.longest(laterCopy, later.enterAt - timeout, later.enterAt),
   );
-  if (paused > timeout / 3) return 'undetermined';
+  if (paused > renewalInterval(timeout)) return 'undetermined';
   return !renews && later.enterAt - earlier.enterAt > earliestExpiry ? 'overrun' : 'split-brain';
 };

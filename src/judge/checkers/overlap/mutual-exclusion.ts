@@ -4,7 +4,8 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder, permitsFor } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/expectation.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { DeferredJudgement } from '../deferred-judgement.ts';
@@ -18,9 +19,6 @@ import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.
 import { type HoldPair, type MorePairs, OverlapTracker } from './overlap-tracker.ts';
 import { OverrunExcuses } from './overrun-excuses.ts';
 import { isLongEnough, isWitnessed } from './service-overlaps.ts';
-
-/** A moved wall clock is recorded at most this much later. */
-const CLOCK_CHECK_DELAY: Nanos = nanos(1_000);
 
 const FINDINGS_KEPT = 100;
 
@@ -139,7 +137,7 @@ export class MutualExclusion implements Checker {
     const askedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
       grant?.askedAt ?? keylessSince ?? enterAt - this.#run.lock.outlivesOwner;
     const since = Math.min(...holds.map(askedAt));
-    return this.#clockMoves.some((at) => at >= since && at - CLOCK_CHECK_DELAY <= until);
+    return this.#clockMoves.some((at) => at >= since && at - SAMPLING_DELAY <= until);
   }
 
   #kindOf(pair: HoldPair): OverlapKind {

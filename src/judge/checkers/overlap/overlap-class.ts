@@ -8,18 +8,13 @@ import type { RunState } from '../../../history/run-state.ts';
 import { TAP } from '../../../model/conversation.ts';
 import type { OverlapClass } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { type Nanos, nanos } from '../../../model/time.ts';
+import type { Nanos } from '../../../model/time.ts';
+import { CLOCK_ERROR, leastRemaining, nearlyAll, RECORDING_LAG, renewalInterval } from '../../../model/tolerances.ts';
 import { serverFreezes } from '../hold-ups.ts';
 import { classOfApplication } from './application-overlaps.ts';
 import type { FreePeriods } from './free-periods.ts';
 import { classOfSelfDriven, classOfUnseen } from './inferred-class.ts';
 import { classOfService } from './service-overlaps.ts';
-
-/** Two observations of one key may give expiry times that differ by this much. */
-const EXPIRY_TOLERANCE: Nanos = nanos(50);
-
-/** The tap may learn this much later than the server that a connection has ended. */
-const CLOSE_DELAY: Nanos = nanos(250);
 
 /** Sorts two holds by their `ok` lines, or by their `enter` lines if there are none. */
 export const inGrantOrder = (one: Hold, other: Hold, freePeriods: FreePeriods): readonly [Hold, Hold] => {
@@ -72,7 +67,7 @@ export const isOneKey = (earlier: Grant, later: Grant): boolean =>
   earlier.token !== '' &&
   earlier.token === later.token &&
   earlier.until !== undefined &&
-  Math.abs(earlier.until - (later.until ?? Number.POSITIVE_INFINITY)) < EXPIRY_TOLERANCE &&
+  Math.abs(earlier.until - (later.until ?? Number.POSITIVE_INFINITY)) < CLOCK_ERROR &&
   (earlier.keyGoneAt ?? Number.POSITIVE_INFINITY) > later.okAt &&
   grantingNodes(earlier).some((node) => grantingNodes(later).includes(node));
 
@@ -105,7 +100,7 @@ const endWithoutLease = (earlier: Grant, later: Grant, run: RunState): Nanos => 
   if (seenAt === undefined) return Number.POSITIVE_INFINITY;
   // The program counts its lease from its own clock, a moment before the grant is observed.
   const leasedAt = earlier.extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < later.okAt)?.sentAt ?? earlier.start;
-  if (leasedAt + 0.9 * hiddenLease <= later.okAt) return Math.min(leasedAt + hiddenLease, later.okAt);
+  if (leasedAt + nearlyAll(hiddenLease) <= later.okAt) return Math.min(leasedAt + hiddenLease, later.okAt);
   if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) return Number.POSITIVE_INFINITY;
   const hasEnded =
     earlier.isSessionKey || isSessionGrant ? hasSessionEnded(earlier, later, seenAt, run) : hasConnectionEnded(earlier, later, run);
@@ -118,7 +113,7 @@ const isHolderHit = ({ contender, invokeLine }: Grant, later: Grant, { faults, s
 /** When a fault closed a connection of the earlier holder, if its lock may have ended with it. */
 export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Nanos | undefined => {
   if (!run.lock.mayEndWithConnection || earlier.thefts.length > 0 || !isHolderHit(earlier, later, run)) return undefined;
-  const until = later.okAt + CLOSE_DELAY + run.pauses.longest(TAP, earlier.start, later.okAt + CLOSE_DELAY);
+  const until = later.okAt + RECORDING_LAG + run.pauses.longest(TAP, earlier.start, later.okAt + RECORDING_LAG);
   return run.closedConnections.firstOf(earlier.contender, earlier.start, until);
 };
 
@@ -129,10 +124,10 @@ const hasSessionEnded = (earlier: Grant, later: Grant, seenAt: Nanos, run: RunSt
   const { session = 0 } = run.lock;
   const isHit = isHolderHit(earlier, later, run);
   // No session ends so early by itself.
-  if (!isHit && later.okAt - earlier.start <= session / 2) return false;
+  if (!isHit && later.okAt - earlier.start <= leastRemaining(session)) return false;
   if (earlier.keyGoneAt !== undefined) return true;
   // On a busy machine the next observation may come after the holder has left. Then the later grant shows that a held-up session had ended.
-  const isHeldUp = isHit || longestOf(serverFreezes(run), earlier.start, later.okAt) > session / 3;
+  const isHeldUp = isHit || longestOf(serverFreezes(run), earlier.start, later.okAt) > renewalInterval(session);
   return isHeldUp && seenAt < later.okAt && earlier.token !== later.token;
 };
 

@@ -5,21 +5,13 @@ import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { longestWithin, type TimeSpan } from '../../../history/time-span.ts';
 import { duration } from '../../../model/phrases.ts';
-import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { millis, type Nanos } from '../../../model/time.ts';
+import { ASSUMED_LEASE, leastRemaining, OUTPUT_DELAY, renewalInterval, SAMPLING_DELAY, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 import { metFault } from '../hold-ups.ts';
 import { excuseOfApplication } from './application-overlaps.ts';
 import type { FreePeriods } from './free-periods.ts';
 import { excuseOfService } from './service-overlaps.ts';
-
-/** Shorter pauses are not recorded. */
-const UNRECORDED: Nanos = nanos(50);
-/** The longest pause of a program that a history without `allGaps` can hide. */
-const LONGEST_UNRECORDED: Nanos = nanos(1_000);
-/** A contender reads its program's output with at most this delay. */
-const OUTPUT_DELAY: Nanos = nanos(50);
-/** The heartbeat interval of a session of unknown length. Sessions end after three missed heartbeats. */
-const HEARTBEAT: Nanos = nanos(1_000);
 
 /** A lease that ended during its hold. */
 interface Overrun {
@@ -101,9 +93,11 @@ export class OverrunExcuses {
     const { lease, session } = lock;
     const late = until - leaseEnd;
     const idle = pauses.longestIdle(contender, leaseStart, until);
-    const enough = lease !== undefined ? late : session !== undefined ? session / 3 : Math.min(late, HEARTBEAT);
-    const missedRenewal = this.#renews && lease !== undefined && pauses.longestIdle(contender, leaseStart, leaseEnd) > lease / 3;
-    return idle > 0 && (idle + UNRECORDED >= enough || missedRenewal)
+    const enough =
+      lease !== undefined ? late : session !== undefined ? renewalInterval(session) : Math.min(late, renewalInterval(ASSUMED_LEASE));
+    const missedRenewal =
+      this.#renews && lease !== undefined && pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
+    return idle > 0 && (idle + SHORTEST_GAP >= enough || missedRenewal)
       ? `the machine was too slow: ${contender} did not run for ${duration(millis(idle))}`
       : undefined;
   }
@@ -113,8 +107,8 @@ export class OverrunExcuses {
     const { lease, session = Number.POSITIVE_INFINITY } = this.#run.lock;
     const spans = this.#detained.filter((span) => span.contender === contender);
     const detained = longestWithin(spans, leaseStart, until);
-    const endsUnrenewed = !this.#renews && (lease !== undefined || leaseEnd - leaseStart > session / 2);
-    return endsUnrenewed && detained > 0 && detained + UNRECORDED >= until - leaseEnd
+    const endsUnrenewed = !this.#renews && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
+    return endsUnrenewed && detained > 0 && detained + SHORTEST_GAP >= until - leaseEnd
       ? `the test kept ${contender} inside until its lease was over`
       : undefined;
   }
@@ -126,7 +120,7 @@ export class OverrunExcuses {
   #unrecordedPause({ contender, leaseEnd, until }: Overrun, { grant }: Hold): string | undefined {
     // A holder that extends its lease on request, or releases it while inside, is no separate program.
     if (this.#extended.has(contender) || (grant?.releaseConfirmedAt ?? until) < until) return undefined;
-    const mayBeUnrecorded = !this.#run.begin.allGaps && until - leaseEnd <= LONGEST_UNRECORDED;
+    const mayBeUnrecorded = !this.#run.begin.allGaps && until - leaseEnd <= SAMPLING_DELAY;
     return mayBeUnrecorded ? 'nothing was done to the holder: the machine was too slow, or hold is longer than the ttl' : undefined;
   }
 }

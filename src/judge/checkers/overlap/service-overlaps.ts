@@ -7,17 +7,14 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Witness } from '../../../model/service.ts';
-import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { millis, type Nanos } from '../../../model/time.ts';
+import { LEASE_DATING_ERROR, OUTPUT_DELAY, renewalInterval, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
 import type { HoldPair } from './overlap-tracker.ts';
 
 /** A line may be logged this long after what it reports. Other witnesses write their lines in order. */
-const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: nanos(50), requests: 0 };
-/** A change is dated when it is reported, so a lease ends up to this much earlier than it seems. */
-export const CHANGE_TOLERANCE: Nanos = nanos(100);
-/** Shorter pauses are not recorded. */
-const UNRECORDED: Nanos = nanos(50);
+const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELAY, requests: 0 };
 
 /**
  * Whether two holds that overlap in the file must be judged. A hold without a known end usually lacks only a release that could not be sent, and
@@ -43,7 +40,9 @@ const overrunOf = (holds: readonly Hold[], { leases }: RunState): Hold | undefin
   const from = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
     const lease = leases.of(hold);
-    return lease !== undefined && lease.end - CHANGE_TOLERANCE <= from && (lease.removal?.at ?? lease.end) + CHANGE_TOLERANCE >= lease.end;
+    return (
+      lease !== undefined && lease.end - LEASE_DATING_ERROR <= from && (lease.removal?.at ?? lease.end) + LEASE_DATING_ERROR >= lease.end
+    );
   });
 };
 
@@ -61,8 +60,8 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   if (!lease) return undefined;
   const copy = processOf(hold.contender);
   const idle = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
-  const hasMissedRenewal = (lease.isRenewed || run.lock.renews) && idle > (run.lock.lease ?? 0) / 3;
-  const isEnough = idle > 0 && (idle + UNRECORDED >= hold.certainAt - lease.end || hasMissedRenewal);
+  const hasMissedRenewal = (lease.isRenewed || run.lock.renews) && idle > renewalInterval(run.lock.lease ?? 0);
+  const isEnough = idle > 0 && (idle + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
   return isEnough ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow` : undefined;
 };
 

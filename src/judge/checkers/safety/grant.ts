@@ -4,13 +4,11 @@ import { decisionOf, type Grant, type GrantDecision } from '../../../history/hol
 import type { RunState } from '../../../history/run-state.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Millis, millis, nanos } from '../../../model/time.ts';
+import { SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { CheckVerdict } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { DeferredJudgement } from '../deferred-judgement.ts';
 import { FirstFindings } from '../first-findings.ts';
-
-/** Shorter pauses are not recorded, so that an attempt may have begun this much later than its `invoke`. */
-const UNRECORDED: Millis = 50;
 
 const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => millis(leaseEnd - at);
 
@@ -56,7 +54,8 @@ export class GrantCheck implements Checker {
       this.#found(grant, `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-left)}.`);
     }
     const excess = grant.until === undefined ? 0 : millis(grant.until - (grant.start + nanos(this.#ttl)));
-    const tolerance = grant.pausedInAcquire ? Number.POSITIVE_INFINITY : UNRECORDED;
+    // After a pause, the attempt began later than its `invoke`.
+    const tolerance = grant.pausedInAcquire ? Number.POSITIVE_INFINITY : millis(SHORTEST_GAP);
     if (excess <= (grant.startReported ? 0 : tolerance)) return;
     this.#overstated += 1;
     this.#longestOverstatement = Math.max(this.#longestOverstatement, excess);

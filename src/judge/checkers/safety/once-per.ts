@@ -7,13 +7,12 @@ import { TAP } from '../../../model/conversation.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
+import { ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 
 const FINDINGS_KEPT = 100;
-/** A job may begin this long after its grant without a recorded pause. */
-const ENTRY_DELAY: Nanos = nanos(150);
 
 /** A hold, and the periods that it may belong to. */
 interface Job {
@@ -69,7 +68,7 @@ export class OncePer implements Checker {
     const start = this.#periods.startOf(period);
     const copy = processOf(contender);
     const wasHeldUp = faultsHoldingUp(copy, this.#run).some(({ injectAt, healedAt }) => injectAt < since && healedAt > start);
-    const isEarly = wasHeldUp || since - start - this.#run.pauses.total(copy, start, since) < ENTRY_DELAY;
+    const isEarly = wasHeldUp || since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
     const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
     const mayBeLate = isEarly && wasAskedBefore && !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
     return { hold, earliest: mayBeLate ? period - 1 : period, latest: this.#periods.numberAt(enterAt) };

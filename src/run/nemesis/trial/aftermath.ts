@@ -4,15 +4,16 @@ import { pause } from '../../../model/deadline.ts';
 import type { Begin } from '../../../model/event.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { type Millis, millis } from '../../../model/time.ts';
+import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { Cast } from './cast.ts';
 
 /** Longer than the duties let a waiter sleep beside a free lock. */
-const BACKOFF: Millis = 6_500;
+const LONGEST_SLEEP: Millis = millis(BACKOFF + BUSY_DELAY);
 /** A program may be started again in this time, on a busy machine. */
 const START_LIMIT: Millis = 30_000;
 /** Long enough for a rival's request to be on its way. */
-export const SENT: Millis = 100;
+export const SENT: Millis = millis(ROUND_TRIP);
 /** The last hold outlasts a lease up to this length. Of a longer lease, the first renewal is enough. */
 const SHORT_LEASE: Millis = 1_500;
 
@@ -39,7 +40,7 @@ export class Aftermath {
 
   constructor(cast: Cast, begin: Begin, { names, ttl, signal }: Setting) {
     this.expiry = millis(lockModelOf(begin).outlivesOwner) || ttl;
-    this.patience = this.expiry + BACKOFF;
+    this.patience = this.expiry + LONGEST_SLEEP;
     this.#cast = cast;
     this.#names = names;
     this.#ttl = ttl;

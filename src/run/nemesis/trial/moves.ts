@@ -1,6 +1,8 @@
 /** The moves of the contenders in a trial: before the victim's phase, during the fault, and after it. */
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
+import { millis } from '../../../model/time.ts';
+import { CLOCK_ERROR, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
 import { rivalOf, type Trial, VICTIM } from '../../../model/trial.ts';
 import { type Aftermath, SENT, type Setting } from './aftermath.ts';
 import type { Cast } from './cast.ts';
@@ -10,7 +12,7 @@ export const MOMENT: Millis = 250;
 /** Clients give up a request, with all of its retries, within this time, or never. */
 export const TIMEOUTS: Millis = 8_000;
 /** Longer than the duties give a lock to tell its holder. */
-const REACTION: Millis = 700;
+const REACTION: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
 const LAST_RENEWAL = 0.85;
 /** A waiter has sent each kind of its requests within this time, apart from heartbeats. */

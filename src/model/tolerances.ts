@@ -1,0 +1,48 @@
+/**
+ * Every duration that the judge allows for, with its reason. A rule uses one of these, or derives its own from them.
+ * A story that must outlast a tolerance derives its wait from it too. Changing a value changes the verdicts of stored runs.
+ */
+import { type Nanos, nanos } from './time.ts';
+
+// How exact the history is.
+
+/** Times that rest on a wall clock agree to this much: two readings of a key's expiry, or a timer and the start of its period. */
+export const CLOCK_ERROR: Nanos = nanos(50);
+/** The history records no shorter pause of a process. */
+export const SHORTEST_GAP: Nanos = nanos(50);
+/** A line of a program's output or log is read up to this long after the event that it reports. */
+export const OUTPUT_DELAY: Nanos = nanos(50);
+/** A lease without a stamp of its own is dated when it is seen, so it ends up to this much earlier than it seems. */
+export const LEASE_DATING_ERROR: Nanos = nanos(100);
+/** A change on a server, a closed connection or the line of a self-driven program is recorded up to this late. */
+export const RECORDING_LAG: Nanos = nanos(250);
+/** A monitor that samples may notice an event this late: a step of the wall clock, or a program's pause in a history without `allGaps`. */
+export const SAMPLING_DELAY: Nanos = nanos(1_000);
+
+// How long a correct lock and its servers may take.
+
+/** A request without a fault is answered within this time. Requests that are closer than this were under way together. */
+export const ROUND_TRIP: Nanos = nanos(100);
+/** A running lock acts on an event within this time: it reports a loss, sends a release, or makes up for a renewal. */
+export const REACTION_TIME: Nanos = nanos(400);
+/** A key may stay this long after its owner released it or was refused. */
+export const CLEANUP_TIME: Nanos = nanos(500);
+/** A step that is due at once may take this long on a busy machine: a notified waiter's grant, a retry, a timer, an expiry. */
+export const BUSY_DELAY: Nanos = nanos(1_500);
+/** Servers may show or end a lease this late, since they elect leaders and count in whole seconds. */
+export const SERVER_DELAY: Nanos = nanos(2_000);
+/** A waiter may sleep this long between two attempts. */
+export const BACKOFF: Nanos = nanos(5_000);
+/** Clients may notice a promotion late, and then back off before they connect to the new primary. */
+export const TIME_TO_FOLLOW: Nanos = nanos(20_000);
+/** Stands in for a lease or session of unknown length. A longer time to live may be a mere clean-up behind such a lease. */
+export const ASSUMED_LEASE: Nanos = nanos(3_000);
+
+// Shares of a lease or session, in the unit of the argument.
+
+/** Clients renew after a third of a lease. A longer disturbance can cost a renewal, and a shorter one is harmless. */
+export const renewalInterval = (lease: number): number => lease / 3;
+/** The last renewal may be half a lease old, so a lease that nobody renews any more lasts at least this long. */
+export const leastRemaining = (lease: number): number => lease / 2;
+/** A lease that lasted this long has run its course: its start is known only roughly, and some locks allow for drift. */
+export const nearlyAll = (lease: number): number => 0.9 * lease;
