@@ -22,6 +22,8 @@ export interface LeaseExtension {
   end: Nanos;
   /** The lock reported success. Otherwise too few servers have answered. */
   confirmed: boolean;
+  /** When it was confirmed. */
+  answeredAt?: Nanos;
   answers: readonly NodeAnswer[];
 }
 
@@ -65,8 +67,6 @@ export interface Grant {
   keyGoneAt: Nanos | undefined;
   /** When the deciding servers were first seen without its key although the lease was running. */
   lostAt: Nanos | undefined;
-  /** Its holder has written `exit`. */
-  exited: boolean;
   /** When its first release was sent. */
   releaseInvokedAt: Nanos | undefined;
   /** When a release succeeded; otherwise `Infinity`. */
@@ -110,11 +110,11 @@ export const possibleLeaseEnd = ({ firstLeaseEnd, extensions }: Grant, moment: N
 export const leaseEndWith = (extensions: readonly LeaseExtension[], moment: Nanos, unextended: Nanos): Nanos =>
   extensions.reduce((latest, { sentAt, end }) => (sentAt <= moment ? Math.max(latest, end) : latest), unextended);
 
-/** Whether the lock was released or has expired. Without a ttl, `exit` is enough: not every history records releases. */
-export const hasEnded = (grant: Grant, moment: Nanos): boolean =>
-  grant.releasedAt !== undefined ||
-  (grant.exited && grant.firstLeaseEnd === Number.POSITIVE_INFINITY) ||
-  possibleLeaseEnd(grant, moment) <= moment;
+/** The end of the lease as its holder knew it at `moment`: with the extensions and the release that were confirmed by then. */
+export const leaseEndAt = ({ firstLeaseEnd, extensions, releaseConfirmedAt }: Grant, moment: Nanos): Nanos => {
+  const end = extensions.findLast(({ confirmed, sentAt, answeredAt = sentAt }) => confirmed && answeredAt <= moment)?.end ?? firstLeaseEnd;
+  return releaseConfirmedAt <= moment ? Math.min(end, releaseConfirmedAt) : end;
+};
 
 /** Times of the first and the last reply. Without recorded replies, `first` is the latest possible time and `last` the earliest, so `first` is after `last`: callers need these extremes. */
 export const replies = ({ answers, invokedAt, okAt }: Grant): { readonly first: Nanos; readonly last: Nanos } => {

@@ -14,14 +14,13 @@ import { endedIncarnation, incarnationName, processOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { applyObservation } from './apply-observation.ts';
 import type { FaultSpans } from './fault-spans.ts';
-import { type Grant, type Hold, hasEnded, isPausedBy, type Theft } from './grant.ts';
+import { type Grant, type Hold, isPausedBy, type Theft } from './grant.ts';
 import { type LostLock, LostLocks } from './lost-locks.ts';
 import { LastSign, OpenHold, type Position } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
 import { RunPeriods } from './run-periods.ts';
 import type { ServerState } from './server-state.ts';
-import { TidyMap } from './tidy-map.ts';
 
 export {
   decisionOf,
@@ -29,6 +28,7 @@ export {
   type GrantDecision,
   type Hold,
   type LeaseExtension,
+  leaseEndAt,
   leaseEndWith,
   possibleLeaseEnd,
   type Theft,
@@ -49,15 +49,12 @@ export interface HoldChange {
   readonly lost?: readonly LostLock[];
 }
 
-const GAPS_REMEMBERED = 16;
-/** For so many lines after the last `exit` of a key, an observation of the servers may still concern its grant. */
-const LATE_OBSERVATION = 1_000;
-
 interface ContenderState {
   readonly pending: PendingOperations;
   readonly gaps: EventOf<'gap'>[];
-  /** The latest grant of each key, at least until it ends. */
-  readonly grants: TidyMap<string, Grant>;
+  /** Its grants, the latest last. */
+  readonly grants: Grant[];
+  readonly latestGrants: Map<string, Grant>;
   /** Its open holds by key. A second `enter` of a key ends the first hold. */
   readonly holds: Map<string, OpenHold>;
   /** The last hold that a second `enter` ended. A late `exit` with its number must not end the new hold. */
@@ -78,21 +75,26 @@ interface KeyState {
   readonly open: OpenHold[];
   readonly owners: Owners;
   lastGrant: Grant | undefined;
-  /** The line of its last `exit`. */
-  lastClosedLine: number;
 }
 
 const NONE: readonly Hold[] = [];
 
+/** `items`: in the order of their ends. */
+const endingAfter = <T>(items: readonly T[], moment: Nanos, endOf: (item: T) => Nanos): T[] =>
+  items.slice(items.findLastIndex((item) => endOf(item) < moment) + 1);
+
 export class Holds {
+  /** In the order of their `enter` lines. */
+  readonly all: Hold[] = [];
+  /** In the order of their `ok` lines. */
+  readonly grants: Grant[] = [];
   /** Undefined if grants do not expire. */
   readonly #ttl: Millis | undefined;
-  readonly #contenders = new TidyMap<string, ContenderState>((state) => this.#isIdle(state));
-  readonly #keys = new TidyMap<string, KeyState>((state) => this.#isUnused(state));
+  readonly #contenders = new Map<string, ContenderState>();
+  readonly #keys = new Map<string, KeyState>();
   /** Lines have sequence numbers, as ours do. */
   #numbered = false;
   #now: Nanos = 0;
-  #line = 0;
 
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
@@ -145,7 +147,6 @@ export class Holds {
     this.endedOperation = undefined;
     this.#numbered ||= seq !== 0;
     this.#now = at;
-    this.#line = line;
     if (type === 'kill') return this.#kill(event, line);
     if (type === 'death') return this.#death(event, line);
     const state = this.#contender(writer, incarnation);
@@ -218,12 +219,12 @@ export class Holds {
     const name = incarnationName(writer, incarnation);
     const known = this.#contenders.get(name);
     if (known) return known;
-    const holds = new Map<string, OpenHold>();
     const state: ContenderState = {
       pending: new PendingOperations(),
       gaps: [],
-      grants: new TidyMap((grant) => !holds.has(grant.key) && hasEnded(grant, this.#now)),
-      holds,
+      grants: [],
+      latestGrants: new Map(),
+      holds: new Map(),
       supersededHold: undefined,
       sign: new LastSign(),
       lastSeq: undefined,
@@ -235,15 +236,6 @@ export class Holds {
     return state;
   }
 
-  /** An idle contender may write again. Its state can be forgotten all the same, since nothing in it matters any more. */
-  #isIdle({ holds, pending, grants }: ContenderState): boolean {
-    return holds.size + pending.all.length === 0 && [...grants.values()].every((grant) => hasEnded(grant, this.#now));
-  }
-
-  #isUnused({ open, owners, lastClosedLine: lastLine }: KeyState): boolean {
-    return open.length === 0 && this.#line - lastLine > LATE_OBSERVATION && owners.haveEnded(this.#now);
-  }
-
   #key(key: string): KeyState {
     const known = this.#keys.get(key);
     if (known) return known;
@@ -251,7 +243,6 @@ export class Holds {
       open: [],
       owners: new Owners(this.#servers.isReplicatedQuorum),
       lastGrant: undefined,
-      lastClosedLine: this.#line,
     };
     this.#keys.set(key, state);
     return state;
@@ -260,7 +251,7 @@ export class Holds {
   #invoke(state: ContenderState, event: EventOf<'invoke'>, line: number): void {
     state.pending.begin({ event, line });
     if (event.f === 'acquire') state.acquiringSince ??= event.at;
-    const grant = state.grants.get(event.key);
+    const grant = state.latestGrants.get(event.key);
     if (!grant) return;
     if (event.f === 'release') grant.releaseInvokedAt ??= event.at;
     // An extension may have been applied unless it was refused, even if its sender dies before the answer.
@@ -322,13 +313,14 @@ export class Holds {
       isSessionKey: false,
       keyGoneAt: undefined,
       lostAt: undefined,
-      exited: false,
       releaseInvokedAt: undefined,
       releaseConfirmedAt: Number.POSITIVE_INFINITY,
       releasedAt: undefined,
     };
-    grant.pausedInAcquire = state.gaps.some((gap) => isPausedBy(grant, gap));
-    state.grants.set(grant.key, grant);
+    grant.pausedInAcquire = endingAfter(state.gaps, grant.invokedAt, ({ at }) => at).some((gap) => isPausedBy(grant, gap));
+    this.grants.push(grant);
+    state.grants.push(grant);
+    state.latestGrants.set(grant.key, grant);
     const keyState = this.#key(grant.key);
     keyState.lastGrant = grant;
     keyState.owners.attempted(grant);
@@ -341,7 +333,7 @@ export class Holds {
   }
 
   #extended(state: ContenderState, event: Outcome): void {
-    const grant = state.grants.get(event.key);
+    const grant = state.latestGrants.get(event.key);
     const at = grant?.extensions.findLastIndex(({ op }) => op === event.op) ?? -1;
     const extension = grant?.extensions[at];
     if (!grant || !extension) return;
@@ -349,6 +341,7 @@ export class Holds {
     extension.answers = event.answers ?? [];
     if (event.type !== 'ok') return;
     extension.confirmed = true;
+    extension.answeredAt = event.at;
     extension.end = Math.min(extension.end, event.until ?? Number.POSITIVE_INFINITY);
     // Answers may arrive out of order. The extension that was sent last decides.
     const { end = grant.leaseEnd } = grant.extensions.findLast(({ confirmed }) => confirmed) ?? {};
@@ -363,7 +356,7 @@ export class Holds {
   }
 
   #released(state: ContenderState, { type, key, at }: Outcome): void {
-    const grant = state.grants.get(key);
+    const grant = state.latestGrants.get(key);
     if (!grant) return;
     grant.releasedAt = at;
     if (type !== 'ok') return;
@@ -391,7 +384,7 @@ export class Holds {
   }
 
   #enter(state: ContenderState, event: EventOf<'enter'>, line: number): Hold {
-    const grant = state.grants.get(event.key);
+    const grant = state.latestGrants.get(event.key);
     const { uncertainAttempt } = state;
     const uncertain = uncertainAttempt?.op === event.op ? uncertainAttempt : undefined;
     const keylessSince = uncertain && (uncertain.since ?? this.#acquiringWithoutServers(state));
@@ -407,6 +400,7 @@ export class Holds {
     const hold = new OpenHold(event, line, state.sign, context);
     state.holds.set(event.key, hold);
     this.#key(event.key).open.push(hold);
+    this.all.push(hold);
     return hold;
   }
 
@@ -433,10 +427,8 @@ export class Holds {
 
   #close(state: ContenderState, hold: OpenHold, how: 'exit' | 'death', where: Position): void {
     hold.close(how, where);
-    if (how === 'exit' && hold.grant) hold.grant.exited = true;
     state.holds.delete(hold.key);
     const keyState = this.#key(hold.key);
-    keyState.lastClosedLine = this.#line;
     // Search from the end: holds without an `exit` pile up at the beginning.
     keyState.open.splice(keyState.open.lastIndexOf(hold), 1);
   }
@@ -468,7 +460,6 @@ export class Holds {
 
   #gap(state: ContenderState, gap: EventOf<'gap'>): void {
     state.gaps.push(gap);
-    if (state.gaps.length > GAPS_REMEMBERED) state.gaps.shift();
-    for (const grant of state.grants.values()) if (isPausedBy(grant, gap)) grant.pausedInAcquire = true;
+    for (const grant of endingAfter(state.grants, gap.from, ({ okAt }) => okAt)) if (isPausedBy(grant, gap)) grant.pausedInAcquire = true;
   }
 }

@@ -5,10 +5,6 @@ import { type Nanos, nanos } from '../model/time.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import type { Hold } from './grant.ts';
 import { grantsNeeded } from './quorum.ts';
-import { RecentMap } from './recent-map.ts';
-
-/** More leases than a run has at once. Older ones are forgotten, so memory does not grow with the number of keys. */
-const LEASES_REMEMBERED = 10_000;
 
 export interface KeyLease {
   readonly copy: string;
@@ -28,9 +24,9 @@ export interface KeyLease {
 export class KeyLeases {
   readonly #quorum: number;
   /** By node and key. */
-  readonly #live = new RecentMap<string, KeyLease>(LEASES_REMEMBERED);
+  readonly #live = new Map<string, KeyLease>();
   /** By copy and key. */
-  readonly #latest = new RecentMap<string, KeyLease>(LEASES_REMEMBERED);
+  readonly #latest = new Map<string, KeyLease>();
   readonly #ofHolds = new WeakMap<Hold, KeyLease>();
   #blindSpots = 0;
 

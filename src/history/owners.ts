@@ -2,7 +2,7 @@
 import type { EventOf, Outcome } from '../model/event.ts';
 import { incarnationOf, processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
-import { type Grant, hasEnded, type Theft } from './grant.ts';
+import type { Grant, Theft } from './grant.ts';
 
 /** An acquire attempt. One that failed may still have set its key on the nodes that granted it. */
 type PendingAttempt = Grant | EventOf<'fail' | 'info'>;
@@ -60,12 +60,6 @@ export class Owners {
   #wasDeletedByOthers({ f, writer }: Outcome, since: Nanos): boolean {
     const deleters = [...this.#deletions].flatMap(([by, at]) => (at >= since ? by : []));
     return f === 'release' && deleters.length > 0 && !deleters.includes(processOf(writer));
-  }
-
-  /** Whether no node has the key of a grant that may still run. */
-  haveEnded(moment: Nanos): boolean {
-    for (const attempt of this.#byNode.values()) if (isGrant(attempt) && !hasEnded(attempt, moment)) return false;
-    return true;
   }
 
   /**

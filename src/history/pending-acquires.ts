@@ -3,7 +3,6 @@ import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
-import { TidyMap } from './tidy-map.ts';
 
 /** A contender that pauses for longer than this between two attempts begins a new wait. */
 const longestPause = (ttl: Millis | undefined): Nanos =>
@@ -40,7 +39,7 @@ interface Slot {
 }
 
 export class PendingAcquires {
-  readonly #slots = new TidyMap<string, Slot>(({ isPending }) => !isPending);
+  readonly #slots = new Map<string, Slot>();
   readonly #longestPause: Nanos;
   #count = 0;
 

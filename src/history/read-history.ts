@@ -5,6 +5,7 @@ import { type Damage, DamageLog } from './damage.ts';
 import { asUtf8, textOf } from './encoding.ts';
 import { Holes } from './holes.ts';
 import { eachLine, type LineEnd } from './lines.ts';
+import { upgradeOfLines } from './older-lines.ts';
 import { SequenceNumbers } from './sequence-numbers.ts';
 import { isHistoryEvent } from './validate.ts';
 
@@ -30,13 +31,14 @@ export class HistoryReader {
   /** Calls `see` for every undamaged line in file order, with its number from 1. Resolves at the end of the file. */
   async read(see: (event: HistoryEvent, line: number) => void): Promise<void> {
     const chunks = typeof this.#source === 'string' ? createReadStream(this.#source, { highWaterMark: CHUNK }) : this.#source;
+    const upgrade = upgradeOfLines();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
       this.#line += 1;
       const event = this.#parse(bytes.subarray(from, to), end);
       if (!event) return;
       const isFirst = !this.#begun;
       this.#begun = true;
-      if (this.#isInPlace(event, isFirst)) see(event, this.#line);
+      if (this.#isInPlace(event, isFirst)) see(upgrade(event), this.#line);
     });
     if (!this.#begun && this.#damage.all.length === 0) this.#note('empty', 'the history is empty');
     else if (this.#begun && !this.#end) this.#note('no-end', 'the history has no `end`: the run was interrupted, or the file was cut off');

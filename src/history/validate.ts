@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
-import { CHANGES, TOPICS } from '../model/conversation.ts';
+import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, MILESTONES } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { QUESTION_IDS } from '../model/question.ts';
@@ -171,11 +171,24 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     topic: oneOf(...TOPICS),
     text,
     shape: text,
+    keys: optional(list(text)),
+    replicas: optional(count),
+    commits: optional(isTrue),
     listens: optional(isTrue),
     setsExpiry: optional(isTrue),
     omitted: optional(count),
   }),
-  reply: fields({ ...onConnection, request: optional(count), text, error: optional(isTrue), injected: optional(isTrue) }),
+  reply: fields({
+    ...onConnection,
+    request: optional(count),
+    text,
+    error: optional(isTrue),
+    errorKind: optional(oneOf(...ERROR_KINDS)),
+    refused: optional(isTrue),
+    deferred: optional(isTrue),
+    replicas: optional(count),
+    injected: optional(isTrue),
+  }),
   change: fields({
     node: optional(text),
     db: optional(count),
@@ -185,6 +198,9 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     by: optional(text),
     request: optional(count),
     command: optional(text),
+    adds: optional(isTrue),
+    scored: optional(isTrue),
+    score: optional(number),
     value: optional(text),
     ttl: optional(number),
     ephemeral: optional(isTrue),

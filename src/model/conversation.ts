@@ -1,4 +1,7 @@
-/** The lines that the tap writes into a history: what contenders say to their servers, and what that does to the lock's keys. */
+/**
+ * The lines that the tap writes into a history: what contenders say to their servers, and what that does to the lock's keys.
+ * `text` and `command` are for reports. Rules read the other fields, so a better wording changes no verdict.
+ */
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 
@@ -38,6 +41,12 @@ export interface RequestLine extends OnConnection {
   readonly text: string;
   /** The same for each repetition of a request, whatever its key and values: `SET NX`, `script 3f2a1b`, `create`. */
   readonly shape: string;
+  /** The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of older versions lack this field. */
+  readonly keys?: readonly string[];
+  /** It waits until this many replicas have the earlier writes of its connection. */
+  readonly replicas?: number;
+  /** It runs the `deferred` requests of its connection, and its reply has their results. */
+  readonly commits?: true;
   /** It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client tracking. */
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
@@ -45,6 +54,16 @@ export interface RequestLine extends OnConnection {
   /** This many requests of its contender and shape came before it, and have no lines. None of them concerned the lock. */
   readonly omitted?: number;
 }
+
+export const namesKey = ({ keys = [] }: Pick<RequestLine, 'keys'>, key: string): boolean =>
+  keys.some((named) => named === key || (named.endsWith('…') && key.startsWith(named.slice(0, -1))));
+
+/**
+ * - `unready`: the server can grant a lock to nobody, for example while it loads its data.
+ * - `unknown-script`: the server has forgotten a script, and only the client can load it again.
+ */
+export const ERROR_KINDS = ['unready', 'unknown-script'] as const;
+export type ErrorKind = (typeof ERROR_KINDS)[number];
 
 /** Written when the tap passes a reply on to the contender, and before it does. */
 export interface ReplyLine extends OnConnection {
@@ -54,6 +73,14 @@ export interface ReplyLine extends OnConnection {
   /** For people, and bounded: `OK`, `nil`, `0`, `"c1-7f3a"`, `NOSCRIPT`. */
   readonly text: string;
   readonly error?: true;
+  /** Absent for any other error. */
+  readonly errorKind?: ErrorKind;
+  /** The reply is empty or zero, which is how a conditional request says that it did nothing. */
+  readonly refused?: true;
+  /** The request is part of a transaction, and has not run yet. */
+  readonly deferred?: true;
+  /** For a request with `replicas`: how many replicas have the writes. */
+  readonly replicas?: number;
   /** The tap gave this error in the server's place, and the request never arrived. */
   readonly injected?: true;
 }
@@ -86,6 +113,12 @@ export interface ChangeLine {
   readonly request?: number;
   /** What a script did to the key, such as `DEL orders`. */
   readonly command?: string;
+  /** The write adds to the value, such as to a count or a list. The entry stays its creator's. */
+  readonly adds?: true;
+  /** The entry is a member of a sorted set. */
+  readonly scored?: true;
+  /** The member's score after the change. It is recorded only where a value would be. */
+  readonly score?: number;
   /** The value after the change, bounded. Absent unless the key is known to be a lock. */
   readonly value?: string;
   /** The time to live after the change. Absent if the entry does not expire, or the server does not tell. */

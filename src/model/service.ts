@@ -108,15 +108,5 @@ export const countParts = (key: string): number => key.split(/[:/|#]/).length;
 export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolean =>
   matchesPattern(pattern, key) && (parts?.includes(countParts(key)) ?? true);
 
-/** `text`: that of a request line, in which a long key is cut short and one with a space stands in quotes. */
-export const namesKey = (text: string, key: string): boolean =>
-  keysIn(text).some((word) => word === key || (word.endsWith('…') && key.startsWith(word.slice(0, -1))));
-
-/** The words of a request line that may be keys. */
-export const keysIn = (text: string): string[] =>
-  text.includes('"')
-    ? (text.match(/"(?:[^"\\]|\\.)*"|\S+/g) ?? []).slice(1).map((word) => word.replace(/^"(.*)"$/, '$1').replaceAll('\\"', '"'))
-    : text.split(' ').slice(1);
-
 /** The file in a folder of logs that has everything that the copy's service prints. */
 export const serviceOutputOf = (copy: string): string => `${copy}.out`;

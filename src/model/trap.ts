@@ -28,6 +28,7 @@ export interface TrappedRequest {
   readonly id: number;
   readonly node: string;
   readonly text: string;
+  readonly keys: readonly string[];
   /** The errors that the real server could give to this request here. Empty inside a transaction, and on servers other than Redis. */
   readonly errors: readonly ServerError[];
 }

@@ -1,7 +1,7 @@
 /** Finds the cause of an overlap. The verdict reads this value, and explain/ puts it into words. */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
-import type { Hold } from '../../history/holds.ts';
+import { type Hold, leaseEndAt } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
@@ -78,7 +78,7 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
   const { overlap } = finding;
   const holderIn = (hold: Hold): Holder | undefined =>
-    hold.grant && holderOf(hold, hold.grant, overlap.leaseEnds.get(hold) ?? hold.grant.leaseEnd, facts);
+    hold.grant && holderOf(hold, hold.grant, leaseEndAt(hold.grant, overlap.entering.enterAt), facts);
   const [earlier, later] = [holderIn(overlap.earlier), holderIn(overlap.later)];
   if (!earlier || !later) return causeWithoutGrants(finding, facts);
   const reconnection = facts.reconnections.of(earlier.hold);

@@ -23,9 +23,6 @@ export interface KeyTheft {
   readonly line: number;
 }
 
-/** Until there is something to explain, only this many observations are kept. So a long, healthy run needs no more memory than a short one. */
-const RECENT = 5_000;
-
 export class Facts {
   readonly run: RunState;
   readonly ungrantedEntries: UngrantedEntries;
@@ -41,7 +38,6 @@ export class Facts {
   evidence: Evidence | undefined;
   /** Contenders that the test keeps in the critical section now. */
   readonly #detained = new Set<string>();
-  #hasIncident = false;
   #hasRenewed = false;
 
   constructor(run: RunState) {
@@ -52,18 +48,13 @@ export class Facts {
 
   readonly on: Handlers = {
     opened: (entering) => {
-      const rivals = this.run.holds.rivalsOf(entering);
-      this.#hasIncident ||= rivals.length > 0;
-      for (const hold of rivals) if (this.#detained.has(hold.contender)) this.prolonged.add(hold);
+      for (const hold of this.run.holds.rivalsOf(entering)) if (this.#detained.has(hold.contender)) this.prolonged.add(hold);
     },
     closed: ({ grant }) => {
       if (grant) this.#hasRenewed ||= grant.extensions.length > 0 || (grant.keyLiveAt ?? 0) > grant.firstLeaseEnd;
     },
     change: ({ what, by, key }) => {
       this.#hasRenewed ||= what === 'renewed' && this.run.holds.open(key).some(({ contender }) => processOf(contender) === by);
-    },
-    lost: () => {
-      this.#hasIncident = true;
     },
     gate: (event) => {
       if (event.gate === 'exit') this.#exitGate(event);
@@ -73,9 +64,7 @@ export class Facts {
     milestone: (event) => {
       if (event.what === 'promoted') this.promotions.push(event);
     },
-    observed: (event) => {
-      if (this.observations.push(event) >= 2 * RECENT && !this.#hasIncident) this.observations.splice(0, RECENT);
-    },
+    observed: (event) => void this.observations.push(event),
   };
 
   #exitGate(event: EventOf<'gate'>): void {

@@ -3,8 +3,7 @@
 import type { Hold, LostLock } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
-import type { Crowd } from './overlap/crowd-tracker.ts';
-import type { HoldPair } from './overlap/overlap-tracker.ts';
+import type { Crowd, HoldPair } from './overlap/overlapping-holds.ts';
 
 /**
  * Two overlapping holds, each under two names. `inside` and `entering` follow the order of entries, which proves the overlap. `earlier` and `later`

@@ -120,16 +120,14 @@ const onSiblingsGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undef
   };
 };
 
-const WAIT = /^WAIT ([1-9]\d*)/i;
-
 /** A lock may ask for all replicas and be content with some. That is a breach only where it has cost the lock. */
-const despiteWait = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+const despiteTooFewReplicas = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
   const { asker, process, key, from, entered, exited } = turn;
-  const wait = evidence.lockExchanges(process, from, entered.at).findLast(({ text }) => WAIT.test(text));
+  const wait = evidence.lockExchanges(process, from, entered.at).findLast(({ replicas }) => replicas);
   const grant = evidence.ownEntries(turn, from, entered.at).at(-1)?.created;
   if (!wait?.reply || wait.reply.at > entered.at || grant?.exchange?.connection !== wait.connection) return undefined;
-  const [wanted, confirmed] = [Number(WAIT.exec(wait.text)?.[1]), Number(wait.reply.text)];
-  if (grant.exchange.at > wait.at || !(confirmed < wanted)) return undefined;
+  const [wanted, confirmed] = [wait.replicas ?? 0, wait.reply.replicas];
+  if (grant.exchange.at > wait.at || confirmed === undefined || confirmed >= wanted) return undefined;
   const rival = evidence
     .entriesOfKey(key, entered.at, exited?.at ?? evidence.end)
     .find(({ node, owner, from: since }) => node !== grant.node && owner !== undefined && owner !== process && since > entered.at);
@@ -156,6 +154,6 @@ export function* enterOnlyOnGrant(evidence: Evidence): Generator<Accusation | un
   for (const turn of evidence.holds.filter(({ asked }) => asked)) {
     // A holder of a shared key may have no entry of its own, only a share of a count.
     if (evidence.isMutex) yield withoutGrant(turn, evidence) ?? onSiblingsGrant(turn, evidence);
-    if (hasReplicas) yield despiteWait(turn, evidence);
+    if (hasReplicas) yield despiteTooFewReplicas(turn, evidence);
   }
 }

@@ -33,20 +33,9 @@ export interface Entry {
   to: Nanos;
 }
 
-/** The part of the record that a duty may still need. */
-export interface NeededRecord {
-  hasEntry(entry: Entry): boolean;
-  /** Whether the requests and connections of this process at this time are needed. */
-  hasTraffic(process: string, at: Nanos): boolean;
-}
-
 export const STORE = '';
 
-/** Commands that add to a value, such as a count of waiters. The value stays its creator's. */
-const ADDING = /^(H?INCR|DECR|ZINCR|APPEND|SETRANGE|SETBIT|[LR]P(USH|OP)|LREM)/i;
-
-const changesOwner = ({ what, by, command, exchange }: Change, { owner }: Entry): boolean =>
-  what === 'overwritten' && by !== owner && !ADDING.test(command ?? exchange?.text ?? '');
+const changesOwner = ({ what, by, adds }: Change, { owner }: Entry): boolean => what === 'overwritten' && by !== owner && !adds;
 
 /** A new watch lists entries without their owners. A place in a queue is recognised by its name, and any other entry by its value and expiry. */
 const isListedAgain = (listed: Change, { created, updates }: Entry): boolean => {
@@ -57,11 +46,11 @@ const isListedAgain = (listed: Change, { created, updates }: Entry): boolean => 
 };
 
 export class Entries {
-  all: Entry[] = [];
+  readonly all: Entry[] = [];
   readonly exchanges = new Map<number, Exchange>();
   /** By node: the times in which its changes were recorded. */
   readonly watches = new Map<string, { readonly from: Nanos; to: Nanos }[]>();
-  connections: EventOf<'connection'>[] = [];
+  readonly connections: EventOf<'connection'>[] = [];
   readonly #open = new Map<string, Entry>();
   /** The entries that were open when their watch ended. */
   readonly #unwatched = new Map<string, Entry>();
@@ -79,14 +68,6 @@ export class Entries {
       if (state === 'on') this.watches.set(node, [...(this.watches.get(node) ?? []), { from: at, to: NEVER }]);
     },
   };
-
-  /** Forgets all else. A request without a reply may still have an effect. */
-  retain({ hasEntry, hasTraffic }: NeededRecord): void {
-    this.all = this.all.filter(hasEntry);
-    this.connections = this.connections.filter(({ by, at }) => hasTraffic(by, at));
-    for (const { id, by, at, reply } of this.exchanges.values())
-      if (reply && !hasTraffic(by, reply.at) && !hasTraffic(by, at)) this.exchanges.delete(id);
-  }
 
   /** The history has no changes after this time. */
   end(at: Nanos): void {

@@ -12,7 +12,7 @@ import { type Change, type Entries, type Entry, type Exchange, STORE } from './e
 import { SpanIndex } from './span-index.ts';
 import { type HeldTurn, NEVER, type Turn, wasHeld } from './turns.ts';
 
-export const indexBy = <T extends { from: Nanos; to: Nanos }>(all: readonly T[], name: (one: T) => string): Map<string, SpanIndex<T>> =>
+const indexBy = <T extends { from: Nanos; to: Nanos }>(all: readonly T[], name: (one: T) => string): Map<string, SpanIndex<T>> =>
   new Map([...grouped(all, name)].map(([key, spans]) => [key, new SpanIndex(spans)]));
 
 export class Evidence {
@@ -77,8 +77,8 @@ export class Evidence {
 
   /** A place in a queue is named after its owner's session. This process has asked for a place of the same name. */
   sharesSession(process: string, { created: { queued, entry = '', exchange } }: Entry, before: Nanos): boolean {
-    const isNamed = queued === true && exchange?.text.endsWith(entry) === true;
-    return isNamed && this.lockExchanges(process, 0, before).some(({ text }) => text === exchange?.text);
+    const place = queued && exchange?.keys?.find((key) => key.endsWith(entry));
+    return !!place && this.lockExchanges(process, 0, before).some(({ shape, keys }) => shape === exchange?.shape && keys?.includes(place));
   }
 
   isWatched(store: string, from: Nanos, to: Nanos): boolean {

@@ -56,7 +56,7 @@ const renewalTest = ({ entries }: Evidence): IsRenewal => {
   const renewals = shapesOf(entries.flatMap(renewalsOf));
   if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
   const others = shapesOf(entries.flatMap(({ created, ended }) => [created, ended]));
-  return ({ shape, setsExpiry, reply }) => setsExpiry === true && !others.has(shape) && (reply?.text === '0' || reply?.text === 'nil');
+  return ({ shape, setsExpiry, reply }) => setsExpiry === true && !others.has(shape) && reply?.refused === true;
 };
 
 const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): Accusation | undefined => {

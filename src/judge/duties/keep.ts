@@ -48,7 +48,7 @@ const earlyRelease = (loss: Loss, evidence: Evidence): Accusation | undefined =>
 };
 
 /** The requests that kept an entry alive during a hold. */
-export const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, evidence: Evidence): Exchange[] => {
+const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, evidence: Evidence): Exchange[] => {
   const end = Math.min(entry.to, exited?.at ?? evidence.end);
   const heartbeats = entry.created.ephemeral
     ? evidence.exchanges(process, entered.at, end).filter(({ topic }) => topic === 'heartbeat')

@@ -29,6 +29,9 @@ export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change
   };
 };
 
+/** The first word of the error that a request got. */
+export const errorInWords = ({ reply }: Exchange): string | undefined => reply?.text.split(' ')[0];
+
 const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
   created: 'is created',
   overwritten: 'is overwritten',
@@ -73,11 +76,12 @@ export interface Accusation {
   readonly faultsSince?: Nanos;
 }
 
-/** Redis answers the commands of a transaction with QUEUED. Their results are in the reply to EXEC. */
-const resultsOf = ({ actor, node, at, line, outcome }: ProofLine, evidence: Evidence): ProofLine[] => {
-  if (!outcome?.startsWith('QUEUED')) return [];
-  const exec = evidence.lockExchanges(actor, at, evidence.end).find((one) => one.text === 'EXEC' && one.node === node && one.line > line);
-  return exec ? [exchangeLine(exec)] : [];
+/** The results of a transaction's requests are in the reply to its commit. */
+const resultsOf = ({ actor, node, at, line }: ProofLine, evidence: Evidence): ProofLine[] => {
+  const sent = evidence.lockExchanges(actor, at, evidence.end);
+  if (!sent.find((one) => one.line === line)?.reply?.deferred) return [];
+  const commit = sent.find((one) => one.commits && one.node === node && one.line > line);
+  return commit ? [exchangeLine(commit)] : [];
 };
 
 export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, evidence: Evidence): Finding => {

@@ -1,5 +1,6 @@
 /** Builds a history with the tap's lines, and names the duties that it breaks. */
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
+import { upgradeOfLines } from '../../history/older-lines.ts';
 import { RunState } from '../../history/run-state.ts';
 import { type ChangeLine, type RequestLine, TAP } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
@@ -104,7 +105,8 @@ export class Talk extends HistoryBuilder {
     const [dispatcher, conversation] = [new EventDispatcher(run), new Conversation(run)];
     dispatcher.add(conversation.on);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
-    for (const [index, event] of this.events.entries()) dispatcher.dispatch(event, index + 1);
+    // Tests state a request by its text, as older histories do.
+    for (const [index, event] of this.events.map(upgradeOfLines()).entries()) dispatcher.dispatch(event, index + 1);
     return conversation.conclude(dispatcher.lastAt);
   }
 

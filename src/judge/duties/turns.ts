@@ -40,7 +40,7 @@ export type HeldTurn = Turn & { readonly entered: Moment };
 export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefined;
 
 export class Turns {
-  all: Turn[] = [];
+  readonly all: Turn[] = [];
   /** By asker, then by key. */
   readonly #open = new Map<string, Map<string, Turn>>();
 

@@ -6,15 +6,12 @@ import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
 import type { Entry, Exchange } from './entries.ts';
 import type { Evidence } from './evidence.ts';
-import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
+import { type Accusation, askLine, changeLine, enterLine, errorInWords, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
 import type { Turn } from './turns.ts';
 
 /** Any waiter may take so many times as long as its slowest handover without a fault. */
 const SLOWDOWN = 3;
-
-/** Errors of a server that cannot grant a lock to anybody. */
-const UNREADY = /^(LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|TRYAGAIN|OOM|MISCONF|BUSY)/;
 
 /** The lock was the waiter's to take from `from` to the end of the stall. */
 interface Opening {
@@ -63,27 +60,26 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
   return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? BUSY_DELAY : evidence.run.lock.longestWait);
 };
 
-/** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can mend NOSCRIPT. */
+/** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can load a forgotten script. */
 const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
   const [{ asker, process, key }] = turns;
   const sent = evidence.lockExchanges(process, from, to);
-  const errors = sent.filter(({ reply }) => reply?.error && !UNREADY.test(reply.text));
+  const errors = sent.filter(({ reply }) => reply?.error && reply.errorKind !== 'unready');
   const last = errors.at(-1);
   // The asker has recovered from an error if the same request has worked since.
   const workedAt = new Map(sent.flatMap(({ shape, at, reply }) => (reply && !reply.error && at < (last?.at ?? 0) ? [[shape, at]] : [])));
   const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
-  const error = last.reply?.text.split(' ')[0];
-  if (to - from < (error === 'NOSCRIPT' ? 2 * BUSY_DELAY + evidence.paused(process, from, to) : bound)) return undefined;
+  const [error, lacksScript] = [errorInWords(last), last.reply?.errorKind === 'unknown-script'];
+  if (to - from < (lacksScript ? 2 * BUSY_DELAY + evidence.paused(process, from, to) : bound)) return undefined;
   return {
     name: 'liveness:never-granted',
     contenders: [asker],
     key,
     text: `The lock was free for ${span(from, to)} without a fault, and ${asker} kept getting the error ${error}.`,
-    advice:
-      error === 'NOSCRIPT'
-        ? 'Load the script again when Redis answers NOSCRIPT. A restart or a failover empties its cache of scripts.'
-        : `Recover from the error ${error}, instead of sending the same request again.`,
+    advice: lacksScript
+      ? 'Load the script again when Redis answers NOSCRIPT. A restart or a failover empties its cache of scripts.'
+      : `Recover from the error ${error}, instead of sending the same request again.`,
     proof: [exchangeLine(first), exchangeLine(last, 'and the lock is free')],
     faultsSince: 0,
   };

@@ -61,7 +61,7 @@ it('finds one holder at a time if a release overtakes an earlier request of anot
 });
 
 it('refuses a semaphore', () => {
-  const lines = new TapLines().calls('c1', 'script 444444', 'api', { what: 'created', entry: 'x', command: 'ZADD api', ttl: 1_000 });
+  const lines = new TapLines().calls('c1', 'script 444444', 'api', { what: 'created', entry: 'x', scored: true, ttl: 1_000 });
   const kind = chooseKind(keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events), undefined, {});
   const traits = traitsOf(lines);
   expect(kind && traits && whyNoWitness(kind, traits)).toContain('as a semaphore');

@@ -3,7 +3,7 @@
  * removes or tries to. A cache is written without a condition, a session is overwritten, and a rate limit is left to expire.
  */
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { countParts, keysIn, matchesPattern, partsOf } from '../../model/service.ts';
+import { countParts, matchesPattern, partsOf } from '../../model/service.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 
 type Request = EventOf<'request'>;
@@ -54,7 +54,7 @@ const finished = ({ created, acquire, changes, requests }: OpenUse, last: Reques
     lease: [created, ...changes].find(({ ttl }) => ttl !== undefined)?.ttl,
     isRenewed: renewals.length > 0,
     isOverwritten: changes.some(({ what, entry }) => what === 'overwritten' && entry === undefined),
-    mayBeShared: /^ZADD/i.test(created.command ?? acquire.shape) || changes.some(({ what }) => what === 'created'),
+    mayBeShared: created.scored === true || changes.some(({ what }) => what === 'created'),
   };
 };
 
@@ -71,11 +71,6 @@ const besideTheirRequests = (events: readonly HistoryEvent[], requests: Readonly
   return positioned.toSorted((one, other) => one.at - other.at).map(({ event }) => event);
 };
 
-/** A request line has this much of a long key. */
-const SHOWN_LENGTH = 63;
-/** Of open keys that begin alike, a cut word is taken to name the latest. */
-const ALIKE_KEYS = 16;
-
 const mayAcquire = ({ shape }: Request): boolean => CONDITIONAL.test(shape) || COMPOUND.test(shape);
 
 /**
@@ -90,20 +85,9 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
     open.delete(use.created.key);
     uses.push(finished(use, last));
   };
-  const byBeginning = new Map<string, string[]>();
-  const begin = (created: EventOf<'change'>, acquire: Request): void => {
-    const { key } = created;
-    open.set(key, { created, acquire, changes: [], requests: [], hasExpired: false });
-    const beginning = key.slice(0, SHOWN_LENGTH);
-    if (key !== beginning) byBeginning.set(beginning, [...new Set([key, ...(byBeginning.get(beginning) ?? [])])].slice(0, ALIKE_KEYS));
-  };
-  const usesNamedIn = (text: string): OpenUse[] =>
-    keysIn(text)
-      .flatMap((word) => (word.endsWith('…') ? (byBeginning.get(word.slice(0, -1)) ?? []) : word))
-      .flatMap((key) => open.get(key) ?? []);
   for (const event of besideTheirRequests(events, requests)) {
     if (event.type === 'request')
-      for (const use of usesNamedIn(event.text)) {
+      for (const use of event.keys?.flatMap((key) => open.get(key) ?? []) ?? []) {
         if (event.node !== use.created.node) continue;
         use.requests.push(event);
         if (use.hasExpired && event.shape !== use.acquire.shape && MAY_REMOVE.test(event.shape)) finish(use, event);
@@ -112,7 +96,8 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
     const [use, request] = [open.get(event.key), requests.get(event.request ?? -1)];
     if (use && event.node !== use.created.node) continue;
     if (event.what === 'created' && request && (!use || use.hasExpired)) {
-      if (mayAcquire(request) || (pattern !== undefined && matchesPattern(pattern, event.key))) begin(event, request);
+      if (mayAcquire(request) || (pattern !== undefined && matchesPattern(pattern, event.key)))
+        open.set(event.key, { created: event, acquire: request, changes: [], requests: [], hasExpired: false });
     } else if (use && event.what === 'deleted' && request) finish(use, request);
     else if (use && event.what === 'expired') use.hasExpired = true;
     else use?.changes.push(event);

@@ -1,12 +1,11 @@
 /** Finds holds in the tap's lines alone: from the reply that grants a key to the request with which its owner releases it. */
-import { RecentMap } from '../../history/recent-map.ts';
+import { namesKey } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { isLockKey, keysIn, namesKey, type ServiceLocks } from '../../model/service.ts';
+import { isLockKey, type ServiceLocks } from '../../model/service.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
-/** A change is written within this many requests of its reply. */
-const REQUESTS_REMEMBERED = 5_000;
+/** The change that granted a key is written within this many releases. */
 const RELEASES_REMEMBERED = 200;
 /** A release this soon after an attempt belongs to that attempt. */
 const CLEAN_UP: Nanos = nanos(20);
@@ -21,8 +20,8 @@ interface Vote {
   readonly end: Nanos;
 }
 
-export const isRelease = ({ releases }: ServiceLocks, { shape, text }: EventOf<'request'>, key: string): boolean =>
-  releases.includes(shape) && namesKey(text, key);
+export const isRelease = ({ releases }: ServiceLocks, request: EventOf<'request'>, key: string): boolean =>
+  releases.includes(request.shape) && namesKey(request, key);
 
 const mayAcquire = ({ acquires }: ServiceLocks, shape: string): boolean => acquires?.includes(shape) ?? true;
 
@@ -31,13 +30,13 @@ export class RequestWitness {
   readonly #quorum: number;
   readonly #holds: ServiceHolds;
   /** The requests that may acquire a key. A write of another kind, such as that of a cache, begins no hold. */
-  readonly #acquires = new RecentMap<number, true>(REQUESTS_REMEMBERED);
+  readonly #acquires = new Set<number>();
   /** When the reply to each request was delivered. */
-  readonly #replies = new RecentMap<number, Nanos>(REQUESTS_REMEMBERED);
+  readonly #replies = new Map<number, Nanos>();
   /** Votes whose reply has not been delivered, by request. */
-  readonly #unanswered = new RecentMap<number, Vote>(REQUESTS_REMEMBERED);
+  readonly #unanswered = new Map<number, Vote>();
   /** The delivered votes of each key that still stand. Only on independent servers. */
-  readonly #votes = new RecentMap<string, readonly Vote[]>(REQUESTS_REMEMBERED);
+  readonly #votes = new Map<string, readonly Vote[]>();
   /** Releases that found no hold. The change that granted their key may be written after them. */
   readonly #earlyReleases: EventOf<'request'>[] = [];
   /** Holds during which a connection of their copy closed, so that their release may have failed unseen. */
@@ -90,7 +89,7 @@ export class RequestWitness {
     // The next release could be that of either hold.
     for (const hold of this.#holds.of(copy)) if (hold.key === key) this.#holds.abandon(hold);
     this.#holds.enter(copy, key, undefined, at);
-    const release = this.#earlyReleases.find((one) => one.by === copy && one.id > request && namesKey(one.text, key));
+    const release = this.#earlyReleases.find((one) => one.by === copy && one.id > request && namesKey(one, key));
     if (release) this.#released(release);
   }
 
@@ -98,8 +97,7 @@ export class RequestWitness {
   #completesQuorum(vote: Vote, at: Nanos): boolean {
     if (this.#quorum === 1) return true;
     const { copy, key, node, value, request } = vote;
-    const isReleased = (one: EventOf<'request'>): boolean =>
-      one.by === copy && one.node === node && one.id > request && namesKey(one.text, key);
+    const isReleased = (one: EventOf<'request'>): boolean => one.by === copy && one.node === node && one.id > request && namesKey(one, key);
     if (this.#earlyReleases.some(isReleased)) return false;
     const others = (this.#votes.get(key) ?? []).filter((one) => one.node !== node && one.end > at);
     this.#votes.set(key, [...others, vote]);
@@ -115,14 +113,15 @@ export class RequestWitness {
       );
   }
 
-  #asked({ id, by, shape, text, at }: EventOf<'request'>): void {
-    if (mayAcquire(this.#locks, shape)) this.#acquires.set(id, true);
-    for (const hold of this.#holds.of(by)) if (this.#interrupted.has(hold) && namesKey(text, hold.key)) this.#askedAgainAt.set(hold, at);
+  #asked(request: EventOf<'request'>): void {
+    const { id, by, shape, at } = request;
+    if (mayAcquire(this.#locks, shape)) this.#acquires.add(id);
+    for (const hold of this.#holds.of(by)) if (this.#interrupted.has(hold) && namesKey(request, hold.key)) this.#askedAgainAt.set(hold, at);
   }
 
   #released(request: EventOf<'request'>): void {
-    for (const key of keysIn(request.text)) this.#forgetVotes(key, ({ copy, node }) => copy === request.by && node === request.node);
-    const hold = this.#holds.of(request.by).find(({ key }) => namesKey(request.text, key));
+    for (const key of request.keys ?? []) this.#forgetVotes(key, ({ copy, node }) => copy === request.by && node === request.node);
+    const hold = this.#holds.of(request.by).find(({ key }) => namesKey(request, key));
     if (!hold) {
       this.#releasesAfterFailure ||= this.#earlyReleases.length > 0;
       if (this.#earlyReleases.push(request) > RELEASES_REMEMBERED) this.#earlyReleases.shift();

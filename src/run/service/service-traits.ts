@@ -1,8 +1,10 @@
 /** Derives the traits of a service on Redis from the keys that it was seen to use, and says what was found. */
+
+import { namesKey } from '../../model/conversation.ts';
 import { type LockTraits, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { namingsIn } from '../../model/job-lock.ts';
 import { duration, list } from '../../model/phrases.ts';
-import { countParts, namesKey, type ServiceLog, type ServiceOptions } from '../../model/service.ts';
+import { countParts, type ServiceLog, type ServiceOptions } from '../../model/service.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import {
   busiestOf,
@@ -99,7 +101,7 @@ export const serviceOnRedis = (kind: LockKind, { log: seenLog, loadedAt }: Sight
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
   const busiest = busiestOf(uses.filter(({ from }) => from >= (loadedAt ?? 0)));
   // A queue's script chooses the job, so the request does not name its key.
-  const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire.text, key));
+  const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire, key));
   const busiestKey = busiest && busiest.count >= REPEATS && !isQueue ? busiest.key : undefined;
   return {
     word: pattern,

@@ -5,11 +5,11 @@
  * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter` and `exit`. No history has these lines.
  */
 import { KeyLeases } from '../../history/key-leases.ts';
-import { RecentMap } from '../../history/recent-map.ts';
+import { namesKey } from '../../model/conversation.ts';
 import { pause, until, within } from '../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
-import { keysIn, matchesPattern, namesKey, SERVICE_START_LIMIT, type ServiceTraits } from '../../model/service.ts';
+import { matchesPattern, SERVICE_START_LIMIT, type ServiceTraits } from '../../model/service.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import type { TapControl, Trap } from '../../model/trap.ts';
 import type { ContenderControl, GateState } from '../faults/contender-control.ts';
@@ -27,7 +27,6 @@ const SPARE_LEASE = 0.1;
 const SESSION_SHARE = 0.3;
 /** A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot prove a shorter overlap. */
 const BESIDE_RIVAL: Millis = 120;
-const REQUESTS_REMEMBERED = 1_000;
 
 export interface SteeringOptions {
   readonly service: ServiceTraits;
@@ -56,8 +55,8 @@ export class Steering implements Disposable {
   readonly #stoppedByFault = new Set<string>();
   /** For each copy, the `op` of the hold that the nemesis has seen. */
   readonly #shown = new Map<string, number>();
-  readonly #requests = new RecentMap<number, 'acquire' | 'release'>(REQUESTS_REMEMBERED);
-  readonly #answered = new RecentMap<number, true>(REQUESTS_REMEMBERED);
+  readonly #requests = new Map<number, 'acquire' | 'release'>();
+  readonly #answered = new Set<number>();
   /** The keys that a server has created, by their requests, until the reply is delivered. */
   readonly #withheld = new Map<number, EventOf<'change'>>();
 
@@ -79,7 +78,7 @@ export class Steering implements Disposable {
     const { service, signal } = this.#options;
     const sprung = [...this.#traps].map(([copy, trap]) => within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal));
     const [first] = await Promise.all(sprung);
-    return keysIn(first?.text ?? '').find((word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word));
+    return first?.keys.find((word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word));
   }
 
   async #lift(copies: readonly string[]): Promise<void> {
@@ -147,7 +146,7 @@ export class Steering implements Disposable {
   /** Each thread of a copy may wait for a grant. The story goes on with the first of their keys that a rival takes. */
   #followWithheldGrants(event: HistoryEvent): void {
     if (event.type === 'reply' && event.request !== undefined) {
-      this.#answered.set(event.request, true);
+      this.#answered.add(event.request);
       this.#withheld.delete(event.request);
     } else if (event.type === 'change' && event.what === 'created' && event.request !== undefined) {
       if (!this.#answered.has(event.request)) this.#withheld.set(event.request, event);
@@ -174,7 +173,7 @@ export class Steering implements Disposable {
       // A rival's threads may all wait for other keys of the detained copy.
       const heldKeys = [...this.#detained.keys()].flatMap((copy) => this.#options.witness.holds.of(copy).map((hold) => hold.key));
       // On other servers than Redis, `--load` causes every request, and it asks for this key.
-      const isAboutKey = locks ? [key, ...heldKeys].some((one) => namesKey(event.text, one)) : event.topic !== 'heartbeat';
+      const isAboutKey = locks ? [key, ...heldKeys].some((one) => namesKey(event, one)) : event.topic !== 'heartbeat';
       // A holder's other threads may ask too, and its lock may renew.
       if (!isAboutKey || (f === 'acquire' && this.#shown.has(event.by))) return;
       this.#requests.set(event.id, f);
@@ -184,7 +183,7 @@ export class Steering implements Disposable {
     const op = event.request ?? -1;
     const f = this.#requests.get(op);
     if (f === 'release' && !event.error) this.#showAs(event.by, { type: 'ok', op, f, key });
-    if (f === 'acquire') this.#showAs(event.by, { type: 'fail', op, f, key, reason: event.text });
+    if (f === 'acquire') this.#showAs(event.by, { type: 'fail', op, f, key, reason: 'answered' });
   }
 
   async #entered({ writer, op, key }: EventOf<'enter'>): Promise<void> {

@@ -31,7 +31,17 @@ export class TapLines {
   /** A request and its changes, without its reply. */
   sends(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {
     this.#id += 1;
-    this.line({ type: 'request', by, node: this.#node, connection: 1, id: this.#id, topic: 'lock', shape, text: `${shape} ${key}` });
+    this.line({
+      type: 'request',
+      by,
+      node: this.#node,
+      connection: 1,
+      id: this.#id,
+      topic: 'lock',
+      shape,
+      text: `${shape} ${key}`,
+      keys: [key],
+    });
     for (const effect of effects) this.line({ type: 'change', node: this.#node, key, by, request: this.#id, ...effect });
     return this;
   }

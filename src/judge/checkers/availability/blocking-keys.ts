@@ -7,8 +7,6 @@ import { type Nanos, nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 
-const ELECTIONS_REMEMBERED = 100;
-
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class BlockingKeys {
@@ -57,9 +55,7 @@ export class BlockingKeys {
   }
 
   #elected(at: Nanos, isRestart = false): void {
-    if (!this.#run.servers.isReplicatedQuorum && !isRestart) return;
-    this.#elections.push(at);
-    if (this.#elections.length > ELECTIONS_REMEMBERED) this.#elections.shift();
+    if (this.#run.servers.isReplicatedQuorum || isRestart) this.#elections.push(at);
   }
 
   #observed({ nodes, from, at }: EventOf<'observed'>): void {

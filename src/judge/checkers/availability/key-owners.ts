@@ -1,18 +1,11 @@
 /** Tracks the owner of each key value, and when that owner was done with it by a release or a refused attempt. */
 
 import type { Grant, LostLock } from '../../../history/holds.ts';
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { TidyMap } from '../../../history/tidy-map.ts';
 import type { EventOf, Outcome, Stamp } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
-
-/** Tokens remembered. The owners of older ones are unknown. */
-const TOKENS_REMEMBERED = 1_000;
-/** Owners remembered for one key and token. */
-const OWNERS_REMEMBERED = 100;
 
 /** After such an answer, the request may still have been applied, or be applied later. */
 const UNANSWERED: ReadonlySet<string> = new Set(['timeout', 'error', 'unsent']);
@@ -74,19 +67,19 @@ const idOf = (key: string, value: string): string => `${key}\n${value}`;
 export class KeyOwners {
   readonly #run: RunState;
   /** By key and token. A token has several owners if the lock writes the same value for all contenders. */
-  readonly #owners = new RecentMap<string, readonly Owner[]>(TOKENS_REMEMBERED);
+  readonly #owners = new Map<string, readonly Owner[]>();
   /** By process, then by key. */
-  readonly #ownersByLife = new Map<string, TidyMap<string, Owner>>();
+  readonly #ownersByLife = new Map<string, Map<string, Owner>>();
   /** By key and value. */
   readonly #strays = new Map<string, StrayKey>();
   /** By process. */
-  readonly #attempts = new TidyMap<string, Attempt | undefined>();
+  readonly #attempts = new Map<string, Attempt>();
   /** When contenders died during an attempt. Nobody can release the keys that they set. */
   readonly #diedAcquiring = new Map<string, Nanos>();
   /** This includes the kills at the end of the run, which may leave a key but are no cause of anything. */
   #anyDiedAcquiring = false;
   /** By key: the start of the first attempt with a missing answer. */
-  readonly #unansweredSince = new RecentMap<string, Nanos>(TOKENS_REMEMBERED);
+  readonly #unansweredSince = new Map<string, Nanos>();
 
   constructor(run: RunState) {
     this.#run = run;
@@ -104,13 +97,13 @@ export class KeyOwners {
       unconfirmedReleaseAt: undefined,
       lostAt: undefined,
     };
-    const owned = this.#ownersByLife.get(life) ?? new TidyMap<string, Owner>(({ doneAt }) => doneAt !== undefined);
+    const owned = this.#ownersByLife.get(life) ?? new Map<string, Owner>();
     this.#ownersByLife.set(life, owned);
     owned.set(key, owner);
     const id = idOf(key, token);
     // Keys of dead owners have expired. Otherwise this grant would have been impossible.
     const otherOwners = this.#owners.get(id)?.filter((other) => other.life !== life && this.#ownersByLife.has(other.life)) ?? [];
-    this.#owners.set(id, otherOwners.length === 0 ? [owner] : [...otherOwners.slice(1 - OWNERS_REMEMBERED), owner]);
+    this.#owners.set(id, [...otherOwners, owner]);
     this.#strays.delete(id);
   }
 
@@ -162,7 +155,7 @@ export class KeyOwners {
     if (owner && !this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === life)) owner.doneAt = at;
     // A lock that retries internally may keep its keys between two tries.
     if (type === 'fail' && event.waits) return;
-    this.#attempts.set(life, undefined);
+    this.#attempts.delete(life);
     if (this.#strays.size === 0) return;
     for (const stray of this.#strays.values()) if (stray.suspects.delete(life) && stray.suspects.size === 0) stray.settledAt = at;
   }
@@ -187,7 +180,7 @@ export class KeyOwners {
     for (const { value } of values) {
       const id = idOf(key, value);
       if (this.#owners.has(id) || this.#strays.has(id) || this.#anyDiedAcquiring) continue;
-      const suspects = new Set([...this.#attempts.entries()].flatMap(([life, attempt]) => (attempt?.key === key ? [life] : [])));
+      const suspects = new Set([...this.#attempts.entries()].flatMap(([life, attempt]) => (attempt.key === key ? [life] : [])));
       this.#strays.set(id, { key, suspects, settledAt: suspects.size === 0 ? from : undefined });
     }
   }
@@ -229,7 +222,7 @@ export class KeyOwners {
   isOwnerless({ key, from }: EventOf<'observed'>, value: string, age: Nanos): boolean {
     const [id, setAt] = [idOf(key, value), from - age];
     if (this.#owners.has(id) || this.#anyDiedAcquiring) return false;
-    const isBeingAcquired = [...this.#attempts.values()].some((attempt) => attempt?.key === key && attempt.since <= setAt);
+    const isBeingAcquired = [...this.#attempts.values()].some((attempt) => attempt.key === key && attempt.since <= setAt);
     const mayBeRenamed = [...this.#ownersByLife.values()].some((owners) => {
       const owner = owners.get(key);
       return owner !== undefined && (owner.lostAt ?? Number.POSITIVE_INFINITY) > from;

@@ -14,8 +14,6 @@ import { KeyOwners, type ObservedValue } from './key-owners.ts';
 
 /** Servers may prolong a lease, such as after an election, but never to twice its length. */
 const MOST_PROLONGED = 2;
-/** Keys without a TTL that are remembered. */
-const KEYS_REMEMBERED = 1_000;
 
 interface KeyObservation {
   readonly copies: readonly ObservedCopy[];
@@ -39,9 +37,7 @@ export class Residue implements Checker {
   /** Keys that were left behind, by key and value, then by node. */
   readonly #reported = new Map<string, Map<string, LeftKey>>();
   #left = 0;
-  /** The last observation of each key without a TTL. */
-  readonly #withoutTtl = new Map<string, KeyObservation>();
-  #hasObserved = false;
+  readonly #lastObserved = new Map<string, KeyObservation>();
   readonly #staysWhenFree: boolean;
   readonly #ttl: Millis | undefined;
   /** Findings about keys that were never granted, by key and value. They do not count, since a fault may have delayed the request that set them. */
@@ -83,12 +79,11 @@ export class Residue implements Checker {
     if (this.#staysWhenFree || this.#run.lock.evidence === 'self-driven') return;
     const { key, from } = observed;
     const copies = copiesIn(observed);
-    this.#hasObserved = true;
     this.#keyOwners.observed(observed, copies);
     // Replicas may lag behind, so that the primary decides whether the key is free.
     const isFreed = this.#run.servers.needs === 'primary' && this.#primary.some((node) => observed.nodes[node] === null);
     const left = isFreed ? [] : copies;
-    this.#remember(key, { copies: left, from, line });
+    this.#lastObserved.set(key, { copies: left, from, line });
     for (const copy of left) {
       const text = this.#isReported(key, copy) ? undefined : (this.#leftBehind(key, copy, from) ?? this.#leftByTheDead(key, copy, from));
       if (text === undefined) continue;
@@ -158,19 +153,11 @@ export class Residue implements Checker {
       const age = nanos((this.#ttl ?? 0) - Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl)));
       const id = idOf(key, value);
       if (this.#ttl === undefined || copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER) || age <= CLEANUP_TIME) continue;
-      if (this.#strays.has(id) || this.#strays.size >= KEYS_REMEMBERED || !this.#keyOwners.isOwnerless(observed, value, age)) continue;
+      if (this.#strays.has(id) || !this.#keyOwners.isOwnerless(observed, value, age)) continue;
       const cause = this.#keyOwners.wasUnanswered(key, from - age) ? ': a request that had timed out arrived late' : '';
       const text = `${list(copies.map(({ node }) => node))} had a key ${key} for ${duration(millis(age))} that nobody was granted${cause}.`;
       this.#strays.set(id, { ...this.#finding(key, line, text), counts: false, why: 'a fault may have held up the request' });
     }
-  }
-
-  #remember(key: string, observation: KeyObservation): void {
-    this.#withoutTtl.delete(key);
-    if (!observation.copies.some(({ pttl }) => pttl === FOR_EVER)) return;
-    this.#withoutTtl.set(key, observation);
-    const [oldest] = this.#withoutTtl.keys();
-    if (this.#withoutTtl.size > KEYS_REMEMBERED && oldest !== undefined) this.#withoutTtl.delete(oldest);
   }
 
   #finding(key: string, line: number, text: string): Finding {
@@ -179,7 +166,7 @@ export class Residue implements Checker {
 
   /** Leaves out keys whose owner was done with them after the last observation, since they may be gone by now. */
   #neverFreed(): Finding[] {
-    return [...this.#withoutTtl].flatMap(([key, { copies, from, line }]) =>
+    return [...this.#lastObserved].flatMap(([key, { copies, from, line }]) =>
       copies
         .filter((copy) => copy.pttl === FOR_EVER && !this.#isReported(key, copy))
         .filter(({ value }) => (this.#keyOwners.doneWith(key, value)?.at ?? from) <= from)
@@ -195,13 +182,17 @@ export class Residue implements Checker {
     const left = this.#left + neverFreed.length;
     // Stray keys are only reported if no other key was left.
     const strays = left > 0 ? [] : [...this.#strays.values()];
-    const verdict: CheckVerdict = left > 0 ? 'fail' : this.#hasObserved && strays.length === 0 ? 'pass' : 'info';
+    const verdict: CheckVerdict = left > 0 ? 'fail' : this.#lastObserved.size > 0 && strays.length === 0 ? 'pass' : 'info';
     return {
       name: this.name,
       verdict,
       measured: {
         what: 'keys left behind',
-        value: this.#staysWhenFree ? 'a free lock keeps its key' : this.#hasObserved ? leftInWords(left, strays.length) : 'not observed',
+        value: this.#staysWhenFree
+          ? 'a free lock keeps its key'
+          : this.#lastObserved.size > 0
+            ? leftInWords(left, strays.length)
+            : 'not observed',
       },
       values: { left, withoutTtl: neverFreed.length, strays: strays.length },
       findings: [...this.#findings.all, ...strays],

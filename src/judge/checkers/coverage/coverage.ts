@@ -5,7 +5,6 @@
 
 import type { Grant, Hold, InvokedOperation } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { SharedKeys } from '../../../history/shared-keys.ts';
 import { TidyMap } from '../../../history/tidy-map.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
@@ -36,7 +35,6 @@ export class Coverage implements Checker {
   #open: readonly FaultOnLock[] = [];
   readonly #contention: Contention;
   readonly #contractUse: ContractUse;
-  readonly #sharedKeys = new SharedKeys();
   readonly #sharedReads = new SharedReads();
   readonly #unmetLosses: UnmetLosses;
   readonly #outlivedLeases: OutlivedLeases;
@@ -117,7 +115,6 @@ export class Coverage implements Checker {
     this.#contractUse.opened(hold);
     this.#unreadyServers.opened(hold);
     for (const fault of this.#open) fault.checkHold(hold);
-    if (!hold.grant) this.#sharedKeys.opened(hold);
   }
 
   #answered(event: Outcome): void {
@@ -169,9 +166,10 @@ export class Coverage implements Checker {
     const missing = available ? this.#contractUse.missing.map((text) => finding(text)) : [];
     // Without recorded attempts, a key that two contenders held is the only sign of contention.
     if (this.#attempts === 0 && this.#entered > 0) {
-      const shared = this.#sharedKeys.any;
-      if (shared === undefined) missing.push(finding('There are too many locks to tell whether two contenders ever had the same.'));
-      else if (!shared) missing.push(finding('No two contenders ever had the same lock, so nothing was tested.'));
+      const { all } = this.#run.holds;
+      const lastHolders = new Map(all.map(({ key, contender }) => [key, contender]));
+      if (all.every(({ key, contender }) => lastHolders.get(key) === contender))
+        missing.push(finding('No two contenders ever had the same lock, so nothing was tested.'));
     } else if (this.#grants === 0) missing.push(finding('Nobody was ever granted the lock, so nothing was tested.'));
     else if (this.#contended === 0 && !this.#faults.some(({ leftInTime }) => leftInTime))
       missing.push(

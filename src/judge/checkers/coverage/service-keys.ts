@@ -2,12 +2,10 @@
 
 import type { Hold } from '../../../history/holds.ts';
 import type { KeyLease } from '../../../history/key-leases.ts';
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { span } from '../../../model/phrases.ts';
-import { keysIn } from '../../../model/service.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
 import { LEASE_DATING_ERROR } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
@@ -15,9 +13,6 @@ import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
 import { allowsOverrun } from './outlived-leases.ts';
 import { allowsOverlaps } from './unmet-losses.ts';
 
-const REQUESTS_REMEMBERED = 1_000;
-/** Beyond these, a key that comes again may be counted twice. */
-const KEYS_REMEMBERED = 10_000;
 const LOSSES_KEPT = 100;
 
 /** A request of another copy for the key of an open hold. */
@@ -35,12 +30,12 @@ export const hasOverlap = (results: readonly CheckResult[]): boolean =>
 
 export class ServiceKeys {
   readonly #run: RunState;
-  readonly #asked = new RecentMap<number, RivalRequest>(REQUESTS_REMEMBERED);
+  readonly #asked = new Map<number, RivalRequest>();
   readonly #contendedHolds = new WeakSet<Hold>();
   /** When the first request was sent that got a hold's key for another copy. */
   readonly #takenAt = new WeakMap<Hold, Nanos>();
   /** Whether each key was contended. */
-  readonly #keys = new RecentMap<string, boolean>(KEYS_REMEMBERED);
+  readonly #keys = new Map<string, boolean>();
   readonly #losses: { readonly hold: Hold; readonly lease: KeyLease; readonly at: Nanos }[] = [];
   /** Holds during which a server answered another copy's request for their key. */
   contended = 0;
@@ -52,8 +47,8 @@ export class ServiceKeys {
     this.#run = run;
   }
 
-  requested({ id, by, text, at }: EventOf<'request'>): void {
-    const holds = keysIn(text).flatMap((word) => this.#run.holds.open(word));
+  requested({ id, by, keys = [], at }: EventOf<'request'>): void {
+    const holds = keys.flatMap((key) => this.#run.holds.open(key));
     const hold = holds.find(({ contender }) => processOf(contender) !== by);
     if (hold) this.#asked.set(id, { hold, at });
   }

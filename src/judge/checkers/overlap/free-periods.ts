@@ -4,25 +4,21 @@
  * Where the tap watched the key, the servers show such a lease directly.
  */
 import { type Grant, type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
-import { RecentMap } from '../../../history/recent-map.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { CLOCK_ERROR } from '../../../model/tolerances.ts';
 import { LapsedGrants } from './lapsed-grants.ts';
 
-const KEYS_REMEMBERED = 1_000;
-/** For each key. Only periods of at least half a lease are kept. */
-const PERIODS_REMEMBERED = 100;
-
 interface KeyPeriods {
   last: Grant;
+  /** Only periods of at least half a lease. */
   readonly free: { readonly from: Nanos; readonly to: Nanos }[];
 }
 
 export class FreePeriods {
   /** Undefined if grants do not expire. */
   readonly #lease: Nanos | undefined;
-  readonly #keys = new RecentMap<string, KeyPeriods>(KEYS_REMEMBERED);
+  readonly #keys = new Map<string, KeyPeriods>();
 
   readonly lapsedGrants: LapsedGrants;
 
@@ -36,7 +32,6 @@ export class FreePeriods {
     const key = known ?? { last: grant, free: [] };
     const from = known ? endOf(known.last, grant.start) : Number.NEGATIVE_INFINITY;
     if (grant.start - from > this.#shortest - CLOCK_ERROR) key.free.push({ from, to: grant.start });
-    if (key.free.length > PERIODS_REMEMBERED) key.free.shift();
     if (endOf(key.last, grant.start) <= endOf(grant, grant.start)) key.last = grant;
     this.#keys.set(grant.key, key);
   }

@@ -1,18 +1,15 @@
 /** Remembers each contender's last grant that the servers showed to expire. A program that enters after that is late, and no intruder. */
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { EventOf } from '../../../model/event.ts';
 import type { Nanos } from '../../../model/time.ts';
-
-const KEYS_REMEMBERED = 1_000;
 
 type Change = EventOf<'change'>;
 
 export class LapsedGrants {
   readonly #grantsNeeded: number;
   /** By key and server: the lines that created its entries, the oldest first. */
-  readonly #entries = new RecentMap<string, readonly Change[]>(KEYS_REMEMBERED);
+  readonly #entries = new Map<string, readonly Change[]>();
   /** By key and contender, then by server: when the expired entry was created. */
-  readonly #lapsed = new RecentMap<string, ReadonlyMap<string | undefined, Nanos>>(KEYS_REMEMBERED);
+  readonly #lapsed = new Map<string, ReadonlyMap<string | undefined, Nanos>>();
 
   constructor(grantsNeeded: number) {
     this.#grantsNeeded = grantsNeeded;

@@ -2,21 +2,19 @@
 
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { hasOneHolder, permitsFor } from '../../../model/contract.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/expectation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
-import { DeferredJudgement } from '../deferred-judgement.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
 import { isOfSlowStart } from './application-overlaps.ts';
-import { type Crowd, CrowdTracker, decidingPair, type OverlapKind } from './crowd-tracker.ts';
 import { FreePeriods } from './free-periods.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
 import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
-import { type HoldPair, type MorePairs, OverlapTracker } from './overlap-tracker.ts';
+import { type Crowd, decidingPair, type HoldPair, type OverlapKind, overlapsAmong } from './overlapping-holds.ts';
 import { OverrunExcuses } from './overrun-excuses.ts';
 import { isLongEnough, isWitnessed } from './service-overlaps.ts';
 
@@ -33,14 +31,6 @@ export class MutualExclusion implements Checker {
   readonly decides = 'safety';
   readonly #run: RunState;
   readonly #overrunExpected: boolean;
-  readonly #pairs = new OverlapTracker(
-    (pair) => this.#ended.add(pair),
-    (pairs) => this.#countMore(pairs),
-  );
-  /** Lines that explain an overlap may follow it, such as a stolen key or a moved wall clock. So it is judged after 500 more overlaps, or at the end. */
-  readonly #ended = new DeferredJudgement<HoldPair>(500, (pair) => this.#judge(pair));
-  readonly #crowds = new CrowdTracker((crowd) => this.#endedCrowds.add(crowd));
-  readonly #endedCrowds = new DeferredJudgement<Crowd>(500, (crowd) => this.#judgeCrowd(crowd));
   readonly #counts: Record<OverlapKind, number> = {
     undetermined: 0,
     'expired-grant': 0,
@@ -54,7 +44,6 @@ export class MutualExclusion implements Checker {
   readonly #freePeriods: FreePeriods;
   /** When the host's wall clock was seen to have moved, because of a suspend or a step. */
   readonly #clockMoves: Nanos[] = [];
-  #holdCount = 0;
   #longestNanos: Nanos = 0;
   #inconclusive = 0;
   #counted = 0;
@@ -74,23 +63,10 @@ export class MutualExclusion implements Checker {
       ...this.#overrunExcuses.on,
       granted: (grant) => this.#freePeriods.granted(grant),
       change: (change) => this.#freePeriods.lapsedGrants.changed(change),
-      opened: (hold) => this.#opened(hold),
-      closed: (hold) => {
-        this.#pairs.closed(hold);
-        this.#crowds.closed(hold);
-      },
       clock: ({ at }) => {
         this.#clockMoves.push(at);
       },
     };
-  }
-
-  #opened(hold: Hold): void {
-    const { holds, contract } = this.#run;
-    const permits = permitsFor(contract, hold);
-    this.#holdCount += 1;
-    if (permits > 1) this.#crowds.opened(hold, holds.rivalsOf(hold), permits);
-    else this.#pairs.opened(hold, holds.open(hold.key));
   }
 
   #judgeCrowd(crowd: Crowd): void {
@@ -148,13 +124,6 @@ export class MutualExclusion implements Checker {
     return CLASSIFIERS[this.#run.lock.evidence](...inGrantOrder(inside, entering, this.#freePeriods), this.#run, this.#freePeriods);
   }
 
-  /** Counts the overlaps of one hold beyond the first hundreds. They get the class of the last overlap that was judged. */
-  #countMore({ last, lines }: MorePairs): void {
-    const certain = lines.filter((line) => line < last.inside.certainLine).length;
-    this.#counts.indeterminate += lines.length - certain;
-    if (certain > 0) this.#counts[this.#classOf(last)] += certain;
-  }
-
   /** An excused overlap makes the run inconclusive, unless the test's own fault must lead to it. */
   #leavesDoubt(kind: OverlapKind, holds: readonly Hold[]): boolean {
     // The story begins after the start.
@@ -207,14 +176,19 @@ export class MutualExclusion implements Checker {
   }
 
   conclude() {
-    this.#ended.judgeAll();
-    this.#endedCrowds.judgeAll();
+    const { holds, contract } = this.#run;
+    for (const overlap of overlapsAmong(holds.all, contract))
+      if ('pairs' in overlap) this.#judgeCrowd(overlap);
+      else this.#judge(overlap);
     const reported = [...this.#reported.values()].flatMap(({ first, longest = [] }) => [...new Set([first, longest].flat())]);
-    const findings = reported.sort((one, other) => one.overlap.entering.enterLine - other.overlap.entering.enterLine);
+    const findings = reported.sort(
+      ({ overlap: one }, { overlap: other }) =>
+        one.entering.enterLine - other.entering.enterLine || endLineOf(one.inside) - endLineOf(other.inside),
+    );
     const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) => `${name} ${this.#counts[name]}`);
-    const { permits } = this.#run.contract;
+    const { permits } = contract;
     const verdict: CheckVerdict =
-      this.#counted > 0 ? 'fail' : this.#inconclusive > 0 ? 'inconclusive' : this.#holdCount > 0 ? 'pass' : 'info';
+      this.#counted > 0 ? 'fail' : this.#inconclusive > 0 ? 'inconclusive' : holds.all.length > 0 ? 'pass' : 'info';
     return {
       name: this.name,
       verdict,
@@ -225,14 +199,16 @@ export class MutualExclusion implements Checker {
             ? `${permits ? `over ${permits}` : 'two'} holders${forSpan(0, this.#longestNanos)}`
             : this.#inconclusive > 0
               ? 'none that counts'
-              : this.#holdCount > 0
-                ? `${this.#holdCount}, ${permits ? `never over ${permits} at once` : hasOneHolder(this.#run.contract) ? 'none overlap' : 'none conflict'}`
+              : holds.all.length > 0
+                ? `${holds.all.length}, ${permits ? `never over ${permits} at once` : hasOneHolder(contract) ? 'none overlap' : 'none conflict'}`
                 : 'nobody was inside',
       },
-      values: { holds: this.#holdCount, ...this.#counts, longestMillis: Math.round(this.#longestNanos / 1e6) },
+      values: { holds: holds.all.length, ...this.#counts, longestMillis: Math.round(this.#longestNanos / 1e6) },
       findings,
     } as const;
   }
 }
+
+const endLineOf = ({ end, endLine }: Hold): number => (end === 'open' ? Number.MAX_SAFE_INTEGER : endLine);
 
 const lengthOf = ({ from = 0, to = 0 }: Finding): Nanos => to - from;

@@ -2,7 +2,7 @@
 import type { Hold } from '../../../history/holds.ts';
 import { list, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
-import type { Crowd, OverlapKind } from './crowd-tracker.ts';
+import type { Crowd, OverlapKind } from './overlapping-holds.ts';
 
 export const hasDied = ({ end }: Hold): boolean => end === 'death';
 

@@ -11,7 +11,7 @@ import { millis, type Nanos } from '../../../model/time.ts';
 import { LEASE_DATING_ERROR, OUTPUT_DELAY, renewalInterval, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
-import type { HoldPair } from './overlap-tracker.ts';
+import type { HoldPair } from './overlapping-holds.ts';
 
 /** A line may be logged this long after what it reports. Other witnesses write their lines in order. */
 const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELAY, requests: 0 };

@@ -1,14 +1,10 @@
 /** Safety: fencing tokens never repeat, and an attempt that begins after a grant gets a higher token than that grant. */
 import type { Grant } from '../../../history/holds.ts';
-import { RecentMap } from '../../../history/recent-map.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { GrantFindings } from './grant-findings.ts';
-
-/** Grants remembered for each key. No attempt lasts longer than this many other grants. */
-const GRANTS_REMEMBERED = 1_000;
 
 interface TokenGrant {
   /** A number, since `07` equals `7`. */
@@ -19,8 +15,8 @@ interface TokenGrant {
 export class FencingCheck implements Checker {
   readonly name = 'fencing';
   readonly decides = 'safety';
-  /** By key: the latest tokens with their grants. */
-  readonly #tokens = new Map<string, RecentMap<bigint, Grant>>();
+  /** By key: the tokens with their grants. */
+  readonly #tokens = new Map<string, Map<bigint, Grant>>();
   /** By key: grants in file order, each with a higher token than all before. */
   readonly #highest = new Map<string, TokenGrant[]>();
   readonly #findings = new GrantFindings();
@@ -39,10 +35,10 @@ export class FencingCheck implements Checker {
     if (granted.fencing === undefined) return;
     this.#tokenCount += 1;
     const token = BigInt(granted.fencing);
-    const tokens = this.#tokens.get(granted.key) ?? new RecentMap<bigint, Grant>(GRANTS_REMEMBERED);
+    const tokens = this.#tokens.get(granted.key) ?? new Map<bigint, Grant>();
     this.#tokens.set(granted.key, tokens);
     const before = this.#highestBefore(granted);
-    const same = tokens.get(token) ?? (before?.token === token ? before.grant : undefined);
+    const same = tokens.get(token);
     if (same)
       this.#found(
         same,
@@ -71,7 +67,6 @@ export class FencingCheck implements Checker {
       );
     const last = highest.at(-1);
     if (!last || last.token < token) highest.push(tokenGrant);
-    if (highest.length > 2 * GRANTS_REMEMBERED) highest.splice(0, GRANTS_REMEMBERED);
   }
 
   #found(before: Grant, granted: Grant, text: string): void {

@@ -7,7 +7,6 @@ import { type Millis, millis, nanos } from '../../../model/time.ts';
 import { SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { CheckVerdict } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
-import { DeferredJudgement } from '../deferred-judgement.ts';
 import { FirstFindings } from '../first-findings.ts';
 
 const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => millis(leaseEnd - at);
@@ -17,7 +16,7 @@ export class GrantCheck implements Checker {
   readonly decides = 'safety';
   readonly #ttl: Millis | undefined;
   readonly #findings = new FirstFindings();
-  #grants = 0;
+  readonly #grants: readonly Grant[];
   #expired = 0;
   #overstated = 0;
   #longestOverstatement: Millis = 0;
@@ -25,19 +24,15 @@ export class GrantCheck implements Checker {
   #leastLeft = Number.POSITIVE_INFINITY;
   /** The least time left at an `exit`; negative if a holder left after the end of its lease. */
   #leastLeftAtExit = Number.POSITIVE_INFINITY;
-  readonly #unjudged = new DeferredJudgement<Grant>(50, (grant) => this.#judge(grant));
 
-  constructor({ begin }: RunState) {
+  constructor({ begin, holds }: RunState) {
+    this.#grants = holds.grants;
     this.#ttl = begin.ttl;
   }
 
   readonly on: Handlers = {
     closed: ({ end, endAt, grant }) => {
       if (end === 'exit' && grant) this.#leastLeftAtExit = Math.min(this.#leastLeftAtExit, millis(grant.leaseEnd - endAt));
-    },
-    granted: (grant) => {
-      this.#grants += 1;
-      this.#unjudged.add(grant);
     },
   };
 
@@ -76,7 +71,7 @@ export class GrantCheck implements Checker {
   }
 
   conclude() {
-    this.#unjudged.judgeAll();
+    for (const grant of this.#grants) this.#judge(grant);
     const known = Number.isFinite(this.#leastLeft);
     const bad = this.#expired + this.#overstated;
     const verdict: CheckVerdict = bad > 0 ? 'fail' : known ? 'pass' : 'info';
@@ -86,15 +81,16 @@ export class GrantCheck implements Checker {
       measured:
         this.#expired === 0 && this.#overstated > 0
           ? {
-              what: `${this.#overstated} of ${this.#grants} claimed for too long`,
+              what: `${this.#overstated} of ${this.#grants.length} claimed for too long`,
               value: `by up to ${duration(this.#longestOverstatement)}`,
             }
           : {
-              what: this.#expired > 0 ? `${this.#expired} of ${this.#grants} granted with no time left` : 'least time left at a grant',
+              what:
+                this.#expired > 0 ? `${this.#expired} of ${this.#grants.length} granted with no time left` : 'least time left at a grant',
               value: known ? (this.#leastLeft > 0 ? duration(this.#leastLeft) : 'none') : 'not known',
             },
       values: {
-        grants: this.#grants,
+        grants: this.#grants.length,
         bad,
         undetermined: this.#undetermined,
         leastLeftMillis: known ? Math.round(this.#leastLeft) : null,

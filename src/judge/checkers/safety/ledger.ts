@@ -1,7 +1,6 @@
 /** Safety of the data: no acknowledged update is lost, and no stale write is stored. */
 
 import type { Hold, Holds } from '../../../history/holds.ts';
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Begin, EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
@@ -14,9 +13,6 @@ import { hasCountingOverlap } from '../hold-findings.ts';
 import { TornReads } from './torn-reads.ts';
 
 const NEVER: readonly [number, number] = [0, 0];
-
-/** Writes remembered. A stale write that loses more updates than this is reported with at least this many. */
-const WRITES_REMEMBERED = 1_000;
 
 interface Write {
   /** The writer's process. */
@@ -37,7 +33,7 @@ interface Write {
    * the release commits, is settled by its answer.
    */
   state: 'open' | 'certain' | 'indeterminate';
-  /** The first and last certain line of the writer's hold. Plain numbers take far less memory than a thousand holds. */
+  /** The first and last certain line of the writer's hold. */
   holdLines: readonly [from: number, to: number];
   lost: boolean;
   /** A later write has replaced it. */
@@ -55,11 +51,11 @@ export class LedgerCheck implements Checker {
   readonly #fenced: boolean;
   readonly #stores: Begin['stores'];
   /** By value; values are unique. */
-  readonly #writes = new RecentMap<string, Write>(WRITES_REMEMBERED);
+  readonly #writes = new Map<string, Write>();
   /** Keys that have had a value. */
-  readonly #filled = new RecentMap<string, true>(WRITES_REMEMBERED);
+  readonly #filled = new Set<string>();
   /** The last read of each writer. */
-  readonly #reads = new RecentMap<string, { readonly value: string | undefined; readonly line: number }>(WRITES_REMEMBERED);
+  readonly #reads = new Map<string, { readonly value: string | undefined; readonly line: number }>();
   /** Writes whose state is still `open`. */
   #unsettled: Write[] = [];
   /** Stale writes that wait until the write they replaced is settled, by its value. */
@@ -177,7 +173,7 @@ export class LedgerCheck implements Checker {
     if (replaced === undefined) return false;
     if (replaced === '') {
       const filled = basis !== '' || this.#filled.has(key);
-      this.#filled.set(key, true);
+      this.#filled.add(key);
       return filled;
     }
     const overwritten = this.#writes.get(replaced);

@@ -37,7 +37,8 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
           return { request: sent.id, text: topic === 'lock' ? resultOf(call, body) : status };
         });
         if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
-        return { id: sent.id, topic, text: call.text, shape: call.shape, ...(call.blocks && { listens: true }) };
+        const named = call.keys.filter((key) => keys.concerns(key));
+        return { id: sent.id, topic, text: call.text, shape: call.shape, keys: named, ...(call.blocks && { listens: true }) };
       }),
     repliesIn: (chunk) =>
       described(messages.server.read(chunk), (message) => (message.continues ? undefined : unanswered.shift()?.(message))),

@@ -49,7 +49,8 @@ export class Exchange {
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
     const [text, shape] = topic === 'other' ? [name, name] : [`${name} ${detail}`.trim(), `${name} ${variant ?? ''}`.trim()];
-    const request: Request = { id: sent.id, topic, text, shape, ...(topic === 'lock' && listens && { listens }) };
+    const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter((key) => topic === 'lock' && this.#keys.concerns(key));
+    const request: Request = { id: sent.id, topic, text, shape, keys, ...(topic === 'lock' && listens && { listens }) };
     if (name !== 'WatchProgress') this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
     this.#last = call;
     return request;

@@ -94,7 +94,14 @@ export class ZookeeperReader implements MessageReader {
     const parts = topic === 'lock' ? own.map((one) => (name === 'multi' ? `${one.name} ${one.path}` : one.path)) : [];
     const watch = listens && !name.includes('Watch') ? ' watch' : '';
     const text = `${name} ${parts.join(', ')}`.trim() + watch;
-    const request: Request = { id: sent.id, topic, text, shape: name + watch, ...(listens && { listens }) };
+    const request: Request = {
+      id: sent.id,
+      topic,
+      text,
+      shape: name + watch,
+      keys: own.flatMap(({ path }) => path ?? []),
+      ...(listens && { listens }),
+    };
     this.#pending.push({ number, parsed, request, onReply: this.#writes.follow(parsed, sent, () => this.#session) });
     return request;
   }

@@ -5,11 +5,14 @@ import type { Endpoint, NodeRole } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
 import type { LockKeys } from './lock-keys.ts';
 
-/** The tap bounds `text` and `shape`. */
-export type Request = Pick<RequestLine, 'id' | 'topic' | 'text' | 'shape' | 'listens' | 'setsExpiry' | 'omitted'>;
+/** The fields that the tap adds to each message of a connection. */
+type Envelope = 'type' | 'by' | 'node' | 'connection';
+
+/** The tap bounds `text`, `shape` and `keys`. */
+export type Request = Omit<RequestLine, Envelope>;
 
 /** `request` may be the id of any earlier request of the connection, so replies may come in any order. */
-export type Reply = Pick<ReplyLine, 'request' | 'text' | 'error' | 'injected'>;
+export type Reply = Omit<ReplyLine, Envelope>;
 
 /** Takes the next bytes of one direction. Bytes without a message, such as a frame of flow control, get no line and spring no trap. */
 export type Emit<Message> = (bytes: Buffer, message?: Message) => void;

@@ -15,8 +15,12 @@ const STALL: Nanos = nanos(TICK + 50);
 
 export const bounded = (text: string, most = LONGEST_TEXT): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
 
+const MOST_KEYS = 12;
+
+export const boundedKeys = (keys: readonly string[] = []): string[] => keys.slice(0, MOST_KEYS).map((key) => bounded(key, LONGEST_NAME));
+
 const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
-  if (line.type === 'request') return { ...line, text: bounded(line.text), shape: bounded(line.shape) };
+  if (line.type === 'request') return { ...line, text: bounded(line.text), shape: bounded(line.shape), keys: boundedKeys(line.keys) };
   if (line.type === 'reply') return { ...line, text: bounded(line.text) };
   if (line.type !== 'change') return line;
   const { key, entry, command, value } = line;

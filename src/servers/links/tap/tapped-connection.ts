@@ -65,9 +65,7 @@ export class TappedConnection {
         const piece = { bytes, message };
         this.#lanes.client.add(piece);
         if (!message) return;
-        const { id, topic, text, shape, listens, setsExpiry, omitted } = message;
-        const optional = { ...(listens && { listens }), ...(setsExpiry && { setsExpiry }), ...(omitted && { omitted }) };
-        log.add({ type: 'request', ...name, id, topic, text, shape, ...optional });
+        log.add({ type: 'request', ...name, ...message });
         traps.onRequest(this, piece, message);
       },
       toClient: (bytes, message) => {

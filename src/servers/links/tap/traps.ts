@@ -3,7 +3,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { ServerError, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
 import type { Piece } from './lane.ts';
 import type { Reply, Request } from './protocol.ts';
-import { bounded } from './tap-log.ts';
+import { bounded, boundedKeys } from './tap-log.ts';
 import type { ConnectionTraps, TappedConnection } from './tapped-connection.ts';
 
 /** A request may block in the server, or get no reply at all. */
@@ -52,7 +52,7 @@ export class Traps implements ConnectionTraps {
       if (trap.seen < spec.count) continue;
       const holdsReply = spec.holds === 'reply';
       const errors = holdsReply ? [] : connection.errorsFor(request);
-      const trapped = { id: request.id, node: connection.name.node, text: bounded(request.text), errors };
+      const trapped = { id: request.id, node: connection.name.node, text: bounded(request.text), keys: boundedKeys(request.keys), errors };
       const passing = new Set(connection.waitingRequests.filter((other) => holdsReply || other !== piece));
       trap.caught = { connection, piece, request: trapped, passing };
       if (holdsReply) trap.timer = setTimeout(() => this.#spring(trap), REPLY_LIMIT);

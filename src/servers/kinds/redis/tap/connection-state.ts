@@ -43,6 +43,7 @@ export class ConnectionState {
       name,
       shape: command.shape,
       hasKeys: command.hasKeys,
+      keys: command.keys,
       listens: command.listens,
       topic: joinsLock ? 'lock' : command.topic,
       disclosure: joinsLock ? 'numbers' : command.disclosure,

@@ -15,6 +15,8 @@ export interface Command extends Pick<Request, 'topic' | 'text' | 'shape'> {
   /** In upper case, with its subcommand: `SET`, `CLIENT REPLY`. */
   readonly name: string;
   readonly hasKeys: boolean;
+  /** Those of its keys and channels that concern the lock. */
+  readonly keys: readonly string[];
   readonly listens: boolean;
   readonly disclosure: Disclosure;
 }
@@ -128,8 +130,26 @@ export const describeCommand = (
   const listens = isListening(name, words);
   const head = isScript ? shape : name;
   if (!lockKeys || named.length === 0)
-    return { name, shape, hasKeys, listens, topic: name === 'PING' ? 'heartbeat' : 'other', text: head, disclosure: 'nothing' };
+    return {
+      name,
+      shape,
+      hasKeys,
+      keys: named,
+      listens,
+      topic: name === 'PING' ? 'heartbeat' : 'other',
+      text: head,
+      disclosure: 'nothing',
+    };
   const showsValues = keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key));
   const disclosure = showsValues ? 'values' : named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
-  return { name, shape, hasKeys, listens, topic: 'lock', text: sentence(head, showsValues ? words.slice(1) : named), disclosure };
+  return {
+    name,
+    shape,
+    hasKeys,
+    keys: named,
+    listens,
+    topic: 'lock',
+    text: sentence(head, showsValues ? words.slice(1) : named),
+    disclosure,
+  };
 };

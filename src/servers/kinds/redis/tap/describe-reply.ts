@@ -1,6 +1,8 @@
 /** Describes a reply of Redis for the history, and leaves out what its command does not disclose. */
+import type { ErrorKind } from '../../../../model/conversation.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
-import { type Disclosure, shortened } from './describe-command.ts';
+import type { Reply } from '../../../links/tap/protocol.ts';
+import { type Command, type Disclosure, shortened } from './describe-command.ts';
 import { isError, type RespValue, textsOf } from './resp-reader.ts';
 
 const USUAL_STATUS = ['OK', 'QUEUED', 'PONG', 'RESET'];
@@ -9,6 +11,23 @@ const MOST_ITEMS = 8;
 
 /** `READONLY`, `NOSCRIPT`. A script may begin its own error with any text. */
 export const errorCodeOf = ({ text = '' }: RespValue): string => /^[A-Z]{2,20}(?= |$)/.exec(text)?.[0] ?? 'ERR';
+
+const UNREADY = ['LOADING', 'MASTERDOWN', 'CLUSTERDOWN', 'NOREPLICAS', 'TRYAGAIN', 'OOM', 'MISCONF', 'BUSY'];
+
+export const errorFacts = (code: string): Pick<Reply, 'error' | 'errorKind'> => {
+  const errorKind: ErrorKind | undefined = UNREADY.includes(code) ? 'unready' : code === 'NOSCRIPT' ? 'unknown-script' : undefined;
+  return { error: true, ...(errorKind && { errorKind }) };
+};
+
+/** A number counts only if its command discloses it. */
+export const replyFacts = (value: RespValue, { name, disclosure }: Pick<Command, 'name' | 'disclosure'>): Omit<Reply, 'text'> => {
+  const { kind, text, items } = value;
+  if (isError(value)) return errorFacts(errorCodeOf(value));
+  if (kind === '+' && text === 'QUEUED') return { deferred: true };
+  const number = kind === ':' && disclosure !== 'nothing' ? Number(text) : undefined;
+  if (name === 'WAIT' && number !== undefined) return { replicas: number };
+  return number === 0 || (text === undefined && !items) ? { refused: true } : {};
+};
 
 const listOf = (items: readonly RespValue[], describe: (item: RespValue, index: number) => string): string =>
   `[${[...items.slice(0, MOST_ITEMS).map(describe), ...(items.length > MOST_ITEMS ? ['…'] : [])].join(', ')}]`;

@@ -124,11 +124,13 @@ export class KeyChanges {
       ...(cause?.sent?.isRecorded && { request: cause.sent.request.id }),
       ...(cause?.line.client === 'lua' && { command: describeCommand(cause.line.words, keys).text }),
     };
-    for (const { entry, what, value } of changes) {
+    for (const { entry, what, value, score, adds } of changes) {
       const deadline = stored.deadlineOf(entry);
       const content = {
         ...(entry !== undefined && { entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8) }),
         ...(value !== undefined && isShown && { value }),
+        ...(adds && { adds }),
+        ...(score !== undefined && { scored: true as const, ...(isShown && Number.isFinite(score) && { score }) }),
         ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
       };
       onChange({ type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content }, cause?.sent);

@@ -63,6 +63,25 @@ it.each([
   expect([request?.topic, request?.text, request?.shape, seen.replies[0]?.text].join(' | ')).toBe(expected);
 });
 
+it.each([
+  ['SET orders c1 NX', '$-1\r\n', { keys: ['orders'] }, { refused: true }],
+  ['EVAL return(0) 2 balance orders', ':0\r\n', { keys: ['orders'] }, { refused: true }],
+  ['INCR balance', ':0\r\n', { keys: [] }, {}],
+  ['EVALSHA 930269 1 orders', '-NOSCRIPT No\r\n', { keys: ['orders'] }, { error: true, errorKind: 'unknown-script' }],
+  ['GET orders', '-LOADING Wait\r\n', { keys: ['orders'] }, { error: true, errorKind: 'unready' }],
+  ['GET orders', '-BUSYKEY No\r\n', { keys: ['orders'] }, { error: true }],
+  ['DEL orders', '+QUEUED\r\n', { keys: ['orders'] }, { deferred: true }],
+  ['EXEC', '*0\r\n', { keys: [], commits: true }, {}],
+  ['WAIT 2 100', ':0\r\n', { keys: [], replicas: 2 }, { replicas: 0 }],
+])('states the facts of %s and %j', (command, answered, ofRequest, ofReply) => {
+  const { seen, send, answer } = open();
+  send('GET orders', command);
+  answer(bulk('c1'), answered);
+  const text = expect.any(String);
+  expect(seen.requests[1]).toEqual({ id: 2, topic: text, text, shape: text, ...ofRequest });
+  expect(seen.replies[1]).toEqual({ request: 2, text, ...ofReply });
+});
+
 describe.each([
   { exact: ['orders'] },
   { exact: ['orders'], patterns: ['*'], isPreflight: true },

@@ -14,7 +14,7 @@ import {
   SUBSCRIPTIONS,
   scriptHashOf,
 } from './describe-command.ts';
-import { describePush, describeReply, describeResults, errorCodeOf } from './describe-reply.ts';
+import { describePush, describeReply, describeResults, errorCodeOf, errorFacts, replyFacts } from './describe-reply.ts';
 import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
 import type { Sampler } from './sampler.ts';
 import type { Sender, Senders, SentRequest } from './senders.ts';
@@ -136,17 +136,25 @@ export class RedisProtocol implements Protocol {
 
   #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
     const { by, newId, toServer } = this.#connection;
-    const { name, topic, text, shape, listens } = command;
+    const { name, topic, text, shape, keys, listens } = command;
     const { expiringShapes, sampler } = this.#options;
     const expiring = expiringShapeIn(command, words);
     if (expiring !== undefined) expiringShapes.add(expiring);
     const setsExpiry = topic === 'lock' && expiringShapes.has(shape);
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
-    const plain = { id: newId(), topic, text, shape };
-    const hasMore = listens || setsExpiry || omitted;
-    const request = hasMore
-      ? { ...plain, ...(listens && { listens }), ...(setsExpiry && { setsExpiry }), ...(omitted && { omitted }) }
-      : plain;
+    const replicas = name === 'WAIT' && Number(words[1]);
+    const request: Request = {
+      id: newId(),
+      topic,
+      text,
+      shape,
+      keys,
+      ...(replicas && Number.isSafeInteger(replicas) && replicas > 0 && { replicas }),
+      ...(name === 'EXEC' && { commits: true }),
+      ...(listens && { listens }),
+      ...(setsExpiry && { setsExpiry }),
+      ...(omitted && { omitted }),
+    };
     const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };
     if (sent.isRecorded || SCRIPTS.has(name)) this.#sender?.add(sent);
     if (command.getsReply) this.#awaited.push({ command, sent, confirmations: words.length - 1, isUnderWay: this.#isMidway.client });
@@ -177,11 +185,14 @@ export class RedisProtocol implements Protocol {
       return;
     }
     this.#awaited.shift();
-    const error = isError(value) && { error: true as const };
+    const error = isError(value) && errorFacts(errorCodeOf(value));
     if (awaited) {
       this.#onAnswered(awaited, value);
       const { command, sent } = awaited;
-      toClient(bytes, sent.isRecorded ? { request: sent.request.id, text: textOfReply(value, command), ...error } : undefined);
+      toClient(
+        bytes,
+        sent.isRecorded ? { request: sent.request.id, text: textOfReply(value, command), ...replyFacts(value, command) } : undefined,
+      );
     } else if (next === undefined) toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
     else if (next === 'marker' && error) this.#markedAt = undefined;
   }
@@ -242,7 +253,7 @@ export class RedisProtocol implements Protocol {
     if (this.#isMidway.server) return;
     for (let [next] = this.#awaited; typeof next === 'object' && next.injected; [next] = this.#awaited) {
       this.#awaited.shift();
-      const reply = { request: next.sent.request.id, text: next.injected, error: true, injected: true } as const;
+      const reply = { request: next.sent.request.id, text: next.injected, ...errorFacts(next.injected), injected: true } as const;
       // Since Redis 7, a write that fails within a script names that script.
       const hash = next.injected === 'LOADING' ? undefined : scriptHashOf(next.command.name, next.sent.words);
       const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;

@@ -11,6 +11,9 @@ export interface EntryChange {
   readonly entry: EntryName;
   readonly what: ChangeKind;
   readonly value?: string | undefined;
+  readonly score?: number | undefined;
+  /** The write builds on the value, and does not replace it. */
+  readonly adds?: true;
 }
 
 interface Entry {
@@ -68,7 +71,7 @@ export class StoredKey {
   }
 
   asCreated(): EntryChange[] {
-    return [...this.entries].map(([entry, { value }]) => ({ entry, what: 'created', value }));
+    return [...this.entries].map(([entry, { value, score }]) => ({ entry, what: 'created', value, score }));
   }
 
   /** Removes these entries. Default: all. */
@@ -81,7 +84,7 @@ export class StoredKey {
     if (event === 'del' || event === 'rename_from' || event === 'move_from') return this.remove('deleted');
     if (event === 'expired') return this.remove('expired');
     if (event === 'evicted') return this.remove('dropped');
-    if (OPAQUE_WRITES.test(event)) return [this.#put(undefined, {}, 'overwritten')];
+    if (OPAQUE_WRITES.test(event)) return [{ ...this.#put(undefined, {}, 'overwritten'), adds: true }];
     if (event === 'hexpired') return this.#fieldExpired();
     if (!command) return undefined;
     if (event === 'hexpire' || event === 'hpersist') return this.#expireFields(command);
@@ -95,7 +98,7 @@ export class StoredKey {
     const before = this.entries.get(entry);
     this.entries.set(entry, next);
     const what = before ? (ifExists ?? (before.value === next.value ? 'renewed' : 'overwritten')) : 'created';
-    return { entry, what, value: next.value };
+    return { entry, what, value: next.value, score: next.score };
   }
 
   #set(key: string, command: MonitorLine): EntryChange[] {
@@ -112,7 +115,7 @@ export class StoredKey {
     // Its `set` has had the time already.
     if (/^[MP]?SET/.test(upper(command.words[0]))) return [];
     this.deadline = deadlineIn(command);
-    return [...this.entries].map(([entry, { value }]) => ({ entry, what: 'renewed', value }));
+    return [...this.entries].map(([entry, { value, score }]) => ({ entry, what: 'renewed', value, score }));
   }
 
   #setFields(command: MonitorLine): EntryChange[] {
@@ -139,11 +142,8 @@ export class StoredKey {
 
   #increment(entry: EntryName, by: number): EntryChange {
     const sum = Number(this.entries.has(entry) ? this.entries.get(entry)?.value : 0) + by;
-    return this.#put(
-      entry,
-      { ...this.entries.get(entry), value: Number.isNaN(sum) ? undefined : String(sum) },
-      by === 0 ? 'renewed' : 'overwritten',
-    );
+    const next = { ...this.entries.get(entry), value: Number.isNaN(sum) ? undefined : String(sum) };
+    return { ...this.#put(entry, next, by === 0 ? 'renewed' : 'overwritten'), adds: true };
   }
 
   #applyToValues(event: string, words: readonly string[]): EntryChange[] | undefined {
