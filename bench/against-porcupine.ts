@@ -11,7 +11,7 @@ import { cpus, loadavg } from 'node:os';
 import { randomHistory } from '../src/history/random-history.fixture.ts';
 import { checkHistory } from '../src/judge/check-history.ts';
 import type { HistoryEvent } from '../src/model/event.ts';
-import { OVERLAP_CLASSES } from '../src/model/expectation.ts';
+import { OVERLAP_CLASSES } from '../src/model/failures.ts';
 import { contendedHistory } from './porcupine/contended-history.ts';
 import { Porcupine } from './porcupine/judge.ts';
 

@@ -1,5 +1,5 @@
 /** Sums up what the scorecard and the hunt showed for one row. */
-import { PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
+import { PRECAUTIONS, type PrecautionName } from '../../src/model/failures.ts';
 import type { Find } from '../harness/observation.ts';
 import type { FindResult, Result } from '../harness/results.ts';
 import type { Row } from './libraries.ts';

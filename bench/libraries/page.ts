@@ -1,5 +1,5 @@
 /** Renders `docs/libraries.md`. Every statement about a library comes from a stored result, and every bug was also examined. */
-import { BREACHES, type BreachName, PRECAUTIONS, type PrecautionName } from '../../src/model/duty.ts';
+import { BREACHES, type BreachName, PRECAUTIONS, type PrecautionName } from '../../src/model/failures.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { plural } from '../../src/model/phrases.ts';
 import { code, methodsOf, table } from '../harness/markdown.ts';
@@ -89,7 +89,7 @@ const candidateInWords = ({ row, bugs, unexamined, takes, lacks }: Findings): st
     `- **${titleOf(row)}**: ${row.library.usage}${row.setting ? `, with ${row.setting}` : ''}.`,
     ...(bugs.length > 0 ? [`Bugs: ${code(bugs.map(({ cause }) => cause))}.`] : unexamined.length > 0 ? [] : ['No bug was found.']),
     ...(takes.length > 0 ? [`It ${takes.map(precautionOf).join(' and ')}.`] : []),
-    ...lacks.map(({ cause }) => `${PRECAUTIONS[cause as PrecautionName]}.`),
+    ...lacks.map(({ cause }) => `${PRECAUTIONS[cause as PrecautionName].title}.`),
   ].join(' ');
 
 const pythonOnSentinel = (all: readonly Findings[]): string[] => {
@@ -119,7 +119,7 @@ const rowInWords = (findings: Findings): string => {
   const lines = [
     ...bugs.map((find) => shown(`**${linked('Bug', find)}.** ${BREACHES[find.cause as BreachName]?.title ?? code([find.cause])}`, find)),
     ...statedLimits.map((find) => shown(`${linked('A limit', find)} that its documentation states`, find)),
-    ...lacks.map((find) => shown(PRECAUTIONS[find.cause as PrecautionName], find)),
+    ...lacks.map((find) => shown(PRECAUTIONS[find.cause as PrecautionName].title, find)),
     ...(rest.length > 0 ? [rest.join(' ')] : []),
   ];
   const head = `- On \`${row.on}\`${row.setting ? `, *${row.variant}*: with ${row.setting}` : ''}.`;

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { BREACHES, PRECAUTIONS } from '../../src/model/duty.ts';
+import { BREACHES, PRECAUTIONS } from '../../src/model/failures.ts';
 import { recipeSchema } from '../harness/build-worker.ts';
 
 /** `known` bugs guided the work on the product. `unseen` ones were chosen apart from it. */

@@ -1,21 +1,18 @@
 /** Judges a history from its lines alone, whether the run has just ended or the file is a year old. */
 
 import type { Damage } from '../history/damage.ts';
-import type { Holes } from '../history/holes.ts';
 import { HistoryReader, type HistorySource } from '../history/read-history.ts';
 import { RunState } from '../history/run-state.ts';
-import { messageOf } from '../model/errors.ts';
 import type { Begin, EventOf } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
-import type { Nanos } from '../model/time.ts';
-import type { CheckResult, Finding } from '../model/verdict.ts';
+import { CHECKS } from '../model/failures.ts';
+import type { CheckResult, Finding, RunResult } from '../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
 import { Facts } from './cause/facts.ts';
-import { mistakesBehind } from './cause/mistakes.ts';
 import { diagnose } from './cause/without-fault.ts';
 import { createCheckers } from './checkers/catalogue.ts';
-import type { Checker } from './checkers/checker.ts';
 import { EventDispatcher } from './checkers/event-dispatcher.ts';
+import { GuardedChecker } from './checkers/guarded-checker.ts';
 import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { Conversation } from './duties/conversation.ts';
@@ -26,9 +23,11 @@ import { type Explanation, explainOverlap, explainWithoutOverlap } from './expla
 import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
-import { type DecidingCheck, type Judgement, judge } from './verdict/judge.ts';
+import { type Judgement, judge } from './verdict/judge.ts';
+import { mistakesAmong } from './verdict/mistakes.ts';
+import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
-export interface Judged extends Judgement, Explanation, Remedy {
+export interface Judged extends Omit<Judgement, 'failures'>, Pick<RunResult, 'mistakes'>, Explanation, Remedy {
   /** Undefined if the file does not start with `begin`. */
   readonly begin?: EventOf<'begin'>;
   readonly checks: readonly CheckResult[];
@@ -79,32 +78,26 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   });
   const { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons, blindSpot } = readers;
   dispatcher.end(reader.count);
-  const concluded: DecidingCheck[] = [];
-  for (const checker of checkers) concluded.push(withoutRefutableFindings(checker.conclude(dispatcher.lastAt, concluded), reader.holes));
   // A duty may be proved by a line that is absent, so it needs every line up to the last.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   facts.evidence = isWhole ? conversation.conclude(dispatcher.lastAt) : undefined;
   const breaches = blindSpot.before(facts.evidence ? breachesIn(facts.evidence) : []);
-  const checks = concluded
-    .map((check) => withBreaches(blindSpot.limit(check), breaches))
-    .map((check) => ({ ...check, findings: check.findings.map((finding) => diagnose(finding, facts)) }));
-  const effectiveExpectation = expectation ?? begin?.expectation ?? NOTHING_VIOLATED;
-  const judgement = judge(
-    { checks, damage: reader.damage, ...inconclusiveReasons.conclude() },
-    effectiveExpectation,
-    begin?.reference?.expectation,
-  );
+  const observed: CheckResult[] = [];
+  for (const checker of checkers) observed.push(checker.conclude(dispatcher.lastAt, observed));
+  // A checker knows nothing of missing lines, duties or causes. They are added here, and the results are final from then on.
+  const checks = observed.map((result) => {
+    const check = withBreaches(blindSpot.limit(withoutRefutableFindings(result, reader.holes)), breaches);
+    return { ...check, decides: CHECKS[check.name].decides, findings: check.findings.map((finding) => diagnose(finding, facts)) };
+  });
+  const input = { checks, damage: reader.damage, ...inconclusiveReasons.conclude() };
+  const { failures, ...judgement } = judge(input, expectation ?? begin?.expectation ?? NOTHING_VIOLATED);
+  const mistakes = failures && begin?.reference && { mistakes: mistakesAmong(failures, checks, begin.reference.expectation, facts) };
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
-  const findings = checks.flatMap((check) => check.findings);
-  const mistakes = overlap && judgement.mistakes && { mistakes: mistakesBehind(judgement.mistakes, overlap, findings, facts) };
-  const remedy = remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts);
-  const judged = { ...judgement, ...mistakes, ...remedy, checks };
+  const judged = { ...judgement, ...mistakes, ...remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts), checks };
   return {
     ...(begin && { begin }),
-    ...judgement,
-    ...mistakes,
-    ...remedy,
+    ...judged,
     checks: checks.map((check) => ({ ...check, findings: check.findings.map((finding) => published(finding, narrator)) })),
     unexpected: judgement.unexpected.map((finding) => published(finding, narrator)),
     ...(overlap ? explainOverlap(overlap, judged, narrator) : { outcome: explainWithoutOverlap(judged, passFacts, narrator) }),
@@ -118,48 +111,3 @@ const published = (
   { overlap, loss, cause, lasts, ...finding }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
   { start }: Narrator,
 ): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: start } } : finding);
-
-/** Has the dispatcher call a checker for each line, and turns its exceptions into the verdict `unknown`. */
-class GuardedChecker {
-  readonly #checker: Checker;
-  #failure: string | undefined;
-
-  constructor(checker: Checker, dispatcher: EventDispatcher) {
-    this.#checker = checker;
-    dispatcher.add(checker.on, (error) => {
-      this.#failure = messageOf(error);
-    });
-  }
-
-  conclude(lastAt: Nanos, before: readonly CheckResult[]): DecidingCheck {
-    const { name, decides } = this.#checker;
-    try {
-      if (this.#failure === undefined) return { ...this.#checker.conclude(lastAt, before), decides };
-    } catch (error) {
-      this.#failure = messageOf(error);
-    }
-    return {
-      name,
-      decides,
-      verdict: 'unknown',
-      measured: { what: 'the check itself failed', value: this.#failure },
-      values: {},
-      findings: [],
-    };
-  }
-}
-
-/** The owner of a node's key follows from the grants of all contenders. */
-const writersBehind = ({ check, contenders }: Finding): readonly string[] | 'all' => (check === 'release' ? 'all' : contenders);
-
-/** A finding does not count if a missing line could refute it. */
-const withoutRefutableFindings = <C extends CheckResult>(check: C, holes: Holes): C => {
-  const mayBeRefuted = (finding: Finding): boolean =>
-    finding.counts && finding.lines.length > 0 && holes.mayRefute({ writers: writersBehind(finding), lines: finding.lines });
-  if (check.verdict !== 'fail' || !check.findings.some(mayBeRefuted)) return check;
-  const findings = check.findings.map((finding) =>
-    mayBeRefuted(finding) ? { ...finding, counts: false, why: 'lines that may say otherwise are missing or damaged' } : finding,
-  );
-  if (findings.some(({ counts }) => counts)) return { ...check, findings };
-  return { ...check, verdict: 'unknown', measured: { ...check.measured, value: 'lines are missing' }, findings };
-};

@@ -1,6 +1,7 @@
 /** The shape of an expectation in outside input: strict where a person writes it, lenient where a later version may have written more. */
 import { z } from 'zod';
-import { CHECK_NAMES, VIOLATION_CLASSES } from './expectation.ts';
+import { VIOLATION_CLASSES } from './expectation.ts';
+import { CHECK_NAMES } from './failures.ts';
 
 type ObjectOf = <Shape extends z.ZodRawShape>(shape: Shape) => z.ZodObject<Shape>;
 

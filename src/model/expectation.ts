@@ -1,25 +1,15 @@
 /** What a scenario says a lock will do: which violations must, and which may, appear. */
-import { BREACH_NAMES, type BreachClass, type BreachName, classOf } from './duty.ts';
-
-export const CHECK_NAMES = [
-  'mutual-exclusion',
-  'once-per',
-  'ledger',
-  'fencing',
-  'grant',
-  'continuity',
-  'release',
-  'residue',
-  'liveness',
-  'thresholds',
-  'lost-signal',
-  'coverage',
-] as const;
-export type CheckName = (typeof CHECK_NAMES)[number];
-
-/** Classes of an overlap of two holds, the first that applies. See `docs/verdicts.md`. */
-export const OVERLAP_CLASSES = ['undetermined', 'expired-grant', 'overrun', 'chained', 'split-brain'] as const;
-export type OverlapClass = (typeof OVERLAP_CLASSES)[number];
+import {
+  BREACH_NAMES,
+  type BreachClass,
+  type BreachName,
+  CHECK_NAMES,
+  type CheckName,
+  classOf,
+  isSafetyCheck,
+  OVERLAP_CLASSES,
+  type OverlapClass,
+} from './failures.ts';
 
 /** The class of an overlap, or the way in which a duty was broken. */
 export type ViolationClass = OverlapClass | BreachClass;
@@ -30,6 +20,8 @@ export interface Violation {
   readonly check: CheckName;
   readonly class?: ViolationClass;
 }
+
+export const SAFETY_VIOLATIONS: readonly Violation[] = CHECK_NAMES.filter(isSafetyCheck).map((check) => ({ check }));
 
 /** Failures that are accepted only where a fault brought them about. What goes wrong without a fault is never accepted. */
 export interface AcceptedByFault {

@@ -1,11 +1,10 @@
 /** Reads `--expect`. */
-import { BREACH_NAMES, classOf } from './duty.ts';
+
 import { UsageError } from './errors.ts';
-import { CHECK_NAMES, type Expectation, OVERLAP_CLASSES, type ViolationClass } from './expectation.ts';
+import { type Expectation, SAFETY_VIOLATIONS, type ViolationClass } from './expectation.ts';
+import { BREACH_NAMES, CHECK_NAMES, checkOf, classOf, OVERLAP_CLASSES } from './failures.ts';
 
 const FORMS = 'holds, violated, violated:<check>, violated:<check>:<class>, unavailable or any';
-
-export const SAFETY = ['mutual-exclusion', 'once-per', 'ledger', 'fencing', 'grant', 'continuity', 'release'] as const;
 
 /** `where`: what to call it where it is not an option of the command line. @throws UsageError naming what is not known. */
 export const parseExpect = (text: string, where = `--expect ${text}`): Expectation => {
@@ -17,11 +16,11 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
   if (word === 'holds' && checkName === undefined) return { kind: 'violations', required: [], allowed: [] };
   if ((word === 'unavailable' || word === 'any') && checkName === undefined) return { kind: word };
   if (word !== 'violated') return refuse('not known');
-  if (checkName === undefined) return { kind: 'violations', required: [], allowed: SAFETY.map((check) => ({ check })), anyOf: true };
+  if (checkName === undefined) return { kind: 'violations', required: [], allowed: SAFETY_VIOLATIONS, anyOf: true };
   const check =
     CHECK_NAMES.find((name) => name === checkName) ?? refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
-  const breaches = BREACH_NAMES.filter((name) => name.startsWith(`${check}:`)).map(classOf);
+  const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(classOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
   const known = classes.find((name) => name === className) ?? refuse(`no class is called "${className}"; there are ${classes.join(', ')}`);
   return { kind: 'violations', required: [{ check, class: known }], allowed: [] };

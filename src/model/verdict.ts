@@ -1,6 +1,7 @@
 /** What a run comes to: one verdict, from the results of the checks. */
-import type { Breach, PrecautionName } from './duty.ts';
-import type { CheckName, ViolationClass } from './expectation.ts';
+import type { Breach } from './duty.ts';
+import type { ViolationClass } from './expectation.ts';
+import type { CheckName, PrecautionName } from './failures.ts';
 import type { Asked } from './question.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -13,9 +14,6 @@ export type Verdict = 'violated' | 'unknown' | 'inconclusive' | 'unavailable' | 
  * inconclusive: what it saw proves nothing either way. unknown: it could not look. info: it only informs.
  */
 export type CheckVerdict = 'pass' | 'fail' | 'inconclusive' | 'unknown' | 'info';
-
-/** What it means for the run when a check fails: violated, unavailable, inconclusive. A check that decides nothing only informs, and must not fail. */
-export type FailureConsequence = 'safety' | 'availability' | 'validity' | 'nothing';
 
 /** A line of a log. */
 export interface Quote {

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../src/model/errors.ts';
-import { CHECK_NAMES } from '../../src/model/expectation.ts';
+import { CHECK_NAMES } from '../../src/model/failures.ts';
 import { REPORTS } from '../../src/report/catalogue.ts';
 import { FAULTS } from '../../src/run/faults/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { holds } from '../../model/expectation.ts';
 import { result } from '../../report/result.fixture.ts';
-import { CAUSES, type Cause, idOf } from '../../run/hunt/cause.ts';
+import { CAUSES, type HuntCause, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
 import {
@@ -19,7 +19,7 @@ const TERMINAL = { width: 110, color: false, unicode: true };
 
 const findOf = (name: string, more: Partial<WrittenFind> = {}): WrittenFind => ({
   name,
-  cause: CAUSES.find((cause) => idOf(cause) === name) as Cause,
+  cause: CAUSES.find((cause) => idOf(cause) === name) as HuntCause,
   story: {
     workload: { contenders: 2, ttl: 1_000, hold: [1, 1], think: [1, 1], retry: [1, 1] },
     steps: [],

@@ -1,10 +1,10 @@
 /** What a hunt says: its progress, each find, a summary, and its exit code. */
 
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { EXIT } from '../../model/errors.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import type { Millis } from '../../model/time.ts';
-import { harmInWords } from '../../report/outcome/harm-in-words.ts';
 import { drawProof } from '../../report/terminal/proof.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
-import { type CheckName, type Expectation, mayViolate } from '../../model/expectation.ts';
+import { type Expectation, mayViolate } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
-import type { FailureConsequence, RunResult } from '../../model/verdict.ts';
+import type { CheckResult, RunResult } from '../../model/verdict.ts';
 import { checkHistory } from '../check-history.ts';
-import { type DecidingCheck, judge } from '../verdict/judge.ts';
+import { judge } from '../verdict/judge.ts';
 import { type Accepted, acceptable, acceptingLosses, failsWithoutFault, outgrown, strays, updated, withAccepted } from './baseline.ts';
 
 const HOLDS = parseExpect('holds');
@@ -70,21 +71,16 @@ describe('an accepted failure', () => {
   });
 
   it('may be that a lock stands still, or misses a limit; and then it must be said', () => {
-    const failing = (name: CheckName, decides: FailureConsequence): DecidingCheck => ({
+    const failing = (name: CheckName): CheckResult => ({
       name,
-      decides,
       verdict: 'fail',
       measured: { what: '', value: '' },
       values: {},
       findings: [],
     });
-    const exitOf = (expectation: Expectation, ...checks: DecidingCheck[]): number =>
+    const exitOf = (expectation: Expectation, ...checks: CheckResult[]): number =>
       judge({ checks, damage: [], unproved: [] }, expectation).exitCode;
-    const [still, limit, release] = [
-      failing('liveness', 'availability'),
-      failing('thresholds', 'availability'),
-      failing('release', 'safety'),
-    ];
+    const [still, limit, release] = [failing('liveness'), failing('thresholds'), failing('release')];
     expect(exitOf(with_(HOLDS, 'unavailable'), still)).toBe(0);
     expect(exitOf(with_(HOLDS, 'violated:release'), still)).toBe(2);
     const both = acceptable({ verdict: 'violated', checks: [limit, release] });

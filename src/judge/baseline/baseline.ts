@@ -1,7 +1,8 @@
 /** The baseline of accepted failures: how it changes the expectation of a run, and how runs update it. */
 import { UsageError } from '../../model/errors.ts';
 import type { AcceptedByFault, Expectation, Violation } from '../../model/expectation.ts';
-import { parseExpect, SAFETY } from '../../model/parse-expect.ts';
+import { isSafetyCheck } from '../../model/failures.ts';
+import { parseExpect } from '../../model/parse-expect.ts';
 import { isLongWork, type Story } from '../../model/scenario.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
@@ -108,7 +109,7 @@ export const withAccepted = (planned: PlannedOutcome, run: RunIdentity, baseline
 
 /** The violations that count. Violations that belong to an overlap are left out beside it. */
 const violationsIn = (checks: readonly CheckResult[]): readonly (Violation & Pick<Finding, 'withoutFault'>)[] => {
-  const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && SAFETY.some((safety) => safety === name));
+  const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && isSafetyCheck(name));
   const overlapped = failed.some(({ name }) => name === 'mutual-exclusion');
   return failed.flatMap(({ name, findings }) => {
     const counting = findings.filter(({ counts }) => counts);
@@ -127,7 +128,7 @@ export const acceptable = ({ verdict, checks }: CheckedRun): string[] => {
   if (verdict === 'unavailable') return ['unavailable'];
   if (verdict !== 'violated') return [];
   const isOutage = ({ name, verdict, findings }: CheckResult): boolean =>
-    verdict === 'fail' && (name === 'thresholds' || (!SAFETY.some((safety) => safety === name) && findings.some(({ breach }) => breach)));
+    verdict === 'fail' && (name === 'thresholds' || (!isSafetyCheck(name) && findings.some(({ breach }) => breach)));
   const byFault = violationsIn(checks).filter(({ withoutFault }) => !withoutFault);
   return [
     ...new Set(byFault.map((violation) => `violated:${violationInWords(violation)}`)),

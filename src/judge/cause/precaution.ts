@@ -1,7 +1,7 @@
 /** Finds the precaution that would have prevented an overlap in which the lock broke no duty. */
 
 import type { Hold } from '../../history/holds.ts';
-import type { PrecautionName } from '../../model/duty.ts';
+import type { PrecautionName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { holdUpsAt } from '../checkers/overlap/application-overlaps.ts';

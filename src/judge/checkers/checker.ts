@@ -3,7 +3,7 @@ import type { Grant, Hold, InvokedOperation, LostLock, Theft } from '../../histo
 import type { AcquireWait } from '../../history/pending-acquires.ts';
 import type { EventOf, HistoryEvent, OperationKind } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
-import type { CheckResult, CompleteCheckResult, FailureConsequence } from '../../model/verdict.ts';
+import type { CheckResult, CompleteCheckResult } from '../../model/verdict.ts';
 
 /** The types of an operation's lines: its start, and its possible outcomes. */
 export type OperationStage = 'invoke' | 'ok' | 'fail' | 'info';
@@ -48,7 +48,6 @@ export const inOrder = (...parts: readonly Handlers[]): Handlers => {
 
 export interface Checker {
   readonly name: CheckResult['name'];
-  readonly decides: FailureConsequence;
   /** Called in file order. */
   readonly on: Handlers;
   /** Called once, after the last line. `lastAt`: the time of that line. `before`: the results of the checks before this one in the catalogue. */

@@ -1,5 +1,5 @@
 /** Judges the six duties of a lock, and adds each broken one to the check that it is named after. */
-import { BREACHES } from '../../model/duty.ts';
+import { BREACHES } from '../../model/failures.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
 import type { Evidence } from './evidence.ts';

@@ -62,7 +62,6 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
       ...accused,
       name: 'grant:minority',
       text: `${asker} entered with its key on ${granting.size} of ${plural(stores.length, 'server')}.`,
-      advice: `Enter only if ${quorum} of the ${stores.length} servers have granted the lock. A server that does not answer has not.`,
       proof: [...lines, ...own.map(({ created }) => changeLine(created))],
     };
   const place = own.at(-1);
@@ -72,7 +71,6 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
       ...accused,
       name: 'grant:lost-place',
       text: `${asker} entered after its place in the queue was gone.`,
-      advice: 'When the wait is over, check that your own entry still exists. If it does not, fail or join the queue again.',
       proof: [...lines, changeLine(place.created), changeLine(place.ended, `${asker}'s place is gone`)],
     };
   if (place && ahead)
@@ -80,7 +78,6 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
       ...accused,
       name: 'grant:out-of-turn',
       text: `${asker} entered while the entry of ${ahead.owner ?? 'another contender'} was ahead of its own.`,
-      advice: 'After each wake-up, read the whole queue again. Enter only if your entry is the first.',
       proof: [...lines, changeLine(ahead.created, 'first in the queue'), changeLine(place.created, 'behind it')],
     };
   const holder = entries.findLast(({ to }) => to > entered.at);
@@ -88,10 +85,7 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
     ...accused,
     name: 'grant:no-grant',
     text: `${asker} entered, and no server had granted it the lock${holder ? `: the key was ${holder.owner}'s` : ''}.`,
-    advice:
-      holder && evidence.sharesSession(process, holder, entered.at)
-        ? OWN_IDENTITY
-        : 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
+    advice: holder && evidence.sharesSession(process, holder, entered.at) ? OWN_IDENTITY : undefined,
     proof: [...lines, ...(holder ? [changeLine(holder.created, `the key is ${holder.owner}'s`)] : [])],
   };
 };
@@ -139,7 +133,6 @@ const despiteTooFewReplicas = (turn: HeldTurn, evidence: Evidence): Accusation |
     contenders: [asker],
     key,
     text: `${asker} entered although WAIT answered that ${replicas} had its key.`,
-    advice: 'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
     proof: [
       changeLine(grant),
       exchangeLine(wait, `so ${replicas} had the key`),

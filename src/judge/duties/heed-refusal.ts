@@ -9,8 +9,6 @@ import type { Loss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 import type { Turn } from './turns.ts';
 
-const TELL = 'Stop renewing, and tell the holder: a program prints `lost KEY`.';
-
 const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | undefined => {
   const { asker, key, exited } = turn;
   const own = evidence.ownEntries(turn, change.at, exited?.at ?? evidence.end);
@@ -36,7 +34,6 @@ const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | 
     contenders: [asker],
     key,
     text: `${asker} had lost its key, set it again, and worked on as if it had held the lock throughout.`,
-    advice: `Renew only a key that still has your token. If it is gone, another holder may have been inside. ${TELL}`,
     proof: [...enterLine(turn), changeLine(change), changeLine(retaken.created, 'and the key is back'), ...endLine(turn)],
   };
 };
@@ -88,14 +85,12 @@ const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): A
       ...accusation(renewals[0], 'on a minority'),
       name: 'continuity:minority-renewal',
       text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
-      advice: `A renewal counts only if ${quorum} of the ${stores.length} servers confirm it. Otherwise the lease runs out. ${TELL}`,
     };
   if (!refusals[0] || refusals.length <= (quorum === 1 ? 0 : stores.length - quorum)) return undefined;
   return {
     ...accusation(refusals[0], 'nothing was renewed'),
     name: 'continuity:ignored-refusal',
     text: `${asker} had lost its key. Its renewals were refused, and it sent further ones and worked on.`,
-    advice: `A renewal that changes nothing means that the lock is lost. ${TELL}`,
   };
 };
 

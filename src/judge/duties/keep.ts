@@ -40,9 +40,7 @@ const earlyRelease = (loss: Loss, evidence: Evidence): Accusation | undefined =>
     contenders: [asker],
     key,
     text: `${asker} deleted its own key while it held the lock${isSilent ? ', and worked on' : ', although a majority of the servers answered it'}.`,
-    advice: isSilent
-      ? 'Release the lock only when the work is over. If it must be given up earlier, stop the holder first.'
-      : 'A renewal has succeeded if a majority confirms it. Do not release the lock because one server fails.',
+    advice: isSilent ? undefined : 'A renewal has succeeded if a majority confirms it. Do not release the lock because one server fails.',
     proof: [...enterLine(turn), changeLine(lastWrite(entry, change.at)), changeLine(change, 'and the key is gone'), ...endLine(turn)],
   };
 };
@@ -93,7 +91,6 @@ const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Acc
       contenders: [asker],
       key,
       text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had ${inTime ? 'renewed the key' : 'sent a request during its work, and found the key gone'}.`,
-      advice: 'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
       proof: [
         exchangeLine(renewal, inTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired'),
         changeLine(entry.created),
@@ -132,7 +129,6 @@ const shrinkingLease = ({ turn, entry, change }: Loss, evidence: Evidence): Accu
     contenders: [asker],
     key,
     text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.left)} to ${span(0, last.left)} and ran out.`,
-    advice: 'Count each new expiry from the time of its renewal, not from the previous expiry.',
     proof: [
       ...enterLine(turn),
       ...[first, ...writes.slice(-2)].map(({ write, left }) => changeLine(write, `${span(0, left)} left`)),

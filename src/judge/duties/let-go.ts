@@ -40,7 +40,9 @@ const stillRenewed = (entry: Entry, evidence: Evidence): Accusation | undefined 
     text: `${turn.asker} still renewed its key ${span(turn.to, renewal.at)} after its ${turn.entered ? 'release' : 'attempt'} had ended.`,
     advice: wasReentered
       ? 'Undo an attempt that fails or is cancelled: it may have been granted. The next hold re-entered that grant, and released only its own.'
-      : `Stop the renewal whenever ${turn.entered ? 'a release' : 'an attempt'} ends, also with an error. The key then expires.`,
+      : turn.entered
+        ? undefined
+        : 'Stop the renewal whenever an attempt ends, also with an error. The key then expires.',
     proof: [changeLine(entry.created), ...endOf(turn, renewal.at, evidence), changeLine(renewal, 'and nobody holds the lock')],
   };
 };
@@ -81,14 +83,11 @@ const blocking = (stall: Stall, evidence: Evidence): Accusation | undefined => {
         ...accused,
         name: 'residue:no-expiry',
         text: `${owner} left ${key} behind without an expiry. ${harm}`,
-        advice: 'Give the key an expiry in the request that creates it, such as SET … NX PX.',
       }
     : {
         ...accused,
         name: 'residue:abandoned-entry',
         text: `${owner} left its entry in ${key} behind, and its session keeps that alive. ${harm}`,
-        advice:
-          'After an error, look for your own entry and delete it, or end the session. A request without a reply may have been applied.',
       };
 };
 
@@ -117,7 +116,6 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, evide
     contenders: [asker],
     key,
     text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until it expired.`,
-    advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
     proof: [changeLine(entry.created), ...endLine(turn), changeLine(entry.ended, 'no release was sent')],
     faultsSince: entry.from - BUSY_DELAY,
   };

@@ -1,6 +1,8 @@
 /** Makes the finding of a broken duty, with the lines that prove it. */
-import { type BreachName, classOf, type ProofLine } from '../../model/duty.ts';
-import type { CheckName } from '../../model/expectation.ts';
+
+import { isRedis } from '../../history/quorum.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { BREACHES, type BreachName, checkOf, classOf } from '../../model/failures.ts';
 import { processOf } from '../../model/life.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -70,7 +72,8 @@ export interface Accusation {
   readonly key: string;
   /** What happened, in a sentence. */
   readonly text: string;
-  readonly advice: string;
+  /** Replaces the breach's usual advice where the proof shows a more specific cause. */
+  readonly advice?: string | undefined;
   readonly proof: readonly ProofLine[];
   /** Faults of the culprit from this time on are part of the proof. Default: from its first line. */
   readonly faultsSince?: Nanos;
@@ -84,6 +87,11 @@ const resultsOf = ({ actor, node, at, line }: ProofLine, evidence: Evidence): Pr
   return commit ? [exchangeLine(commit)] : [];
 };
 
+const usualAdvice = (name: BreachName, { quorum, stores, run }: Evidence): string => {
+  const { advice } = BREACHES[name];
+  return typeof advice === 'string' ? advice : advice({ quorum, count: stores.length, isRedis: isRedis(run.begin) });
+};
+
 export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, evidence: Evidence): Finding => {
   const times = lines.map(({ at }) => at);
   const [from, to] = [Math.min(...times), Math.max(...times)];
@@ -94,7 +102,7 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
   const all = [...faults, ...lines.flatMap((line) => resultsOf(line, evidence)), ...lines];
   const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
   return {
-    check: name.slice(0, name.indexOf(':')) as CheckName,
+    check: checkOf(name),
     class: classOf(name),
     text,
     key,
@@ -103,6 +111,6 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
     to,
     lines: proof.map(({ line }) => line).toSorted((one, other) => one - other),
     counts: true,
-    breach: { name, advice, proof },
+    breach: { name, advice: advice ?? usualAdvice(name, evidence), proof },
   };
 };

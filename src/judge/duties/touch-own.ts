@@ -1,7 +1,7 @@
 /** Touch only your own: no request deletes, overwrites or prolongs the entry of another holder. Taking over an expired record is no breach. */
 import { isRedis } from '../../history/quorum.ts';
 import { storedTimes } from '../../history/stored-times.ts';
-import type { BreachName } from '../../model/duty.ts';
+import type { BreachName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { millis, type Nanos, nanos } from '../../model/time.ts';
 import { CLOCK_ERROR, RECORDING_LAG } from '../../model/tolerances.ts';
@@ -11,10 +11,10 @@ import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY } fr
 import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
 
 const WRONGS = {
-  deleted: { name: 'release:foreign-delete', verb: 'deleted', action: 'delete' },
-  overwritten: { name: 'release:foreign-overwrite', verb: 'overwrote', action: 'write' },
-  renewed: { name: 'release:foreign-renewal', verb: 'prolonged', action: 'renew' },
-} as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string; action: string }>>;
+  deleted: { name: 'release:foreign-delete', verb: 'deleted' },
+  overwritten: { name: 'release:foreign-overwrite', verb: 'overwrote' },
+  renewed: { name: 'release:foreign-renewal', verb: 'prolonged' },
+} as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string }>>;
 
 /** The hold that rested on this entry at that time. */
 const holdOn = (entry: Entry, at: Nanos, evidence: Evidence): HeldTurn | undefined =>
@@ -68,7 +68,7 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
   if (what !== 'deleted' && !evidence.isMutex) return undefined;
   const victim = holdOn(entry, change.at, evidence);
   if (!victim || (what === 'renewed' ? !prolongs(change, entry, evidence) : mayTakeOver(change, entry, evidence))) return undefined;
-  const { name, verb, action } = WRONGS[what];
+  const { name, verb } = WRONGS[what];
   const turn = evidence.turnsAt({ owner: culprit, key: entry.key }, evidence.earliest(change)).at(-1);
   const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find((at) => at !== undefined && at <= evidence.earliest(change));
   // It may have checked whose key it is, in a request of its own.
@@ -76,7 +76,7 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
     .lockExchanges(culprit, since ?? change.at, evidence.earliest(change))
     .findLast(({ id, node, changes }) => id !== exchange?.id && node === exchange?.node && changes.length === 0);
   const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
-  const means = isRedis(evidence.run.begin) ? (isAcquire ? 'SET … NX PX, or a script' : 'a script') : 'a conditional request';
+  const means = isRedis(evidence.run.begin) ? 'SET … NX PX, or a script' : 'a conditional request';
   // A proof lists requests as they were sent, and those of one moment as the server ran them.
   const wasOvertaken = exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
   const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
@@ -87,7 +87,9 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
     text: `${culprit} ${verb} ${entry.key}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
     advice: evidence.sharesSession(culprit, entry, change.at)
       ? OWN_IDENTITY
-      : `${isAcquire ? 'Check the key, take it and set its expiry' : `Compare the token and ${action}`} in one request: ${means}.`,
+      : isAcquire
+        ? `Check the key, take it and set its expiry in one request: ${means}.`
+        : undefined,
     proof: [
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),

@@ -79,7 +79,7 @@ const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evi
     text: `The lock was free for ${span(from, to)} without a fault, and ${asker} kept getting the error ${error}.`,
     advice: lacksScript
       ? 'Load the script again when Redis answers NOSCRIPT. A restart or a failover empties its cache of scripts.'
-      : `Recover from the error ${error}, instead of sending the same request again.`,
+      : undefined,
     proof: [exchangeLine(first), exchangeLine(last, 'and the lock is free')],
     faultsSince: 0,
   };
@@ -103,18 +103,17 @@ const neverReconnects = (turn: Turn, { from, to }: TimeSpan, bound: Nanos, evide
     contenders: [asker],
     key,
     text: `${asker} lost a connection while it asked for the lock. It neither failed nor sent a request, while the lock was free for ${span(from, to)}.`,
-    advice: 'When a connection ends, fail its pending requests, or connect again and repeat them.',
     proof: [...askLine(turn), ...(last ? [exchangeLine(last, `and nothing follows for ${span(last.at, to)}`)] : [])],
   };
 };
 
-/** The last advice fits any wait without end. The others name a cause, so each needs its evidence. */
-const adviceOnSleep = (seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 'listens', boolean>>): string => {
+/** Each of these names a cause, so each needs its evidence. */
+const adviceOnSleep = (seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 'listens', boolean>>): string | undefined => {
   if (seen.isSilentSinceCut) return 'After a connection was lost, set the watch again and read the lock again.';
   if (seen.hasUndone) return 'After you undo an attempt, try again by yourself. The lock is free, so no release will wake you.';
   if (seen.listens)
     return 'Begin to listen first, then try the lock once more, and only then sleep. Limit the sleep, so that a missed signal costs little.';
-  return 'Put a time limit on every wait inside an acquire. When it runs out, try again or fail.';
+  return undefined;
 };
 
 /** `bound`: how long it may sleep beside a free lock. */

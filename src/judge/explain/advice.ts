@@ -1,6 +1,6 @@
 /** Says what to change in a lock that broke no duty, if a missing precaution or a certain cause shows it. A breach has its own advice. */
 
-import type { PrecautionName } from '../../model/duty.ts';
+import { PRECAUTIONS, type PrecautionName, VIOLATIONS, violationNamed } from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
@@ -8,46 +8,37 @@ import { precautionBehind } from '../cause/precaution.ts';
 import { provesBug } from '../cause/proved-bug.ts';
 import { OWN_IDENTITY } from '../duties/proof.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
-import { leadingMistake } from '../verdict/leading-mistake.ts';
+import { leadingMistake } from '../verdict/mistakes.ts';
 
 export type Remedy = Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'>;
 
 const STOP_THE_WORK = 'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
 
 const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
-  if (precaution === 'no-renewal') return 'Renew the lease until the work is done, or use a lease that outlasts the work.';
-  if (precaution === 'no-validity-check')
-    return 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.';
-  const moment =
-    lock.timeout === undefined && lock.hiddenLease === undefined
-      ? 'Stop the work when the connection that holds the lock ends or stops answering.'
-      : `Count the ${lock.session === undefined || begin.application ? 'lease' : 'session'} from when the last confirmed renewal was sent, and stop the work before it can end.`;
-  return lock.evidence === 'self-driven' ? moment : `${moment} ${STOP_THE_WORK}`;
+  const expires = lock.timeout !== undefined || lock.hiddenLease !== undefined;
+  const timer = lock.session === undefined || begin.application ? 'lease' : 'session';
+  const advice = PRECAUTIONS[precaution].advice(expires ? timer : undefined);
+  return precaution === 'no-lost-signal' && lock.evidence !== 'self-driven' ? `${advice} ${STOP_THE_WORK}` : advice;
 };
 
-const ONLY_ITS_OWN = 'Release and renew the lock only while it is yours: compare the owner and change the key in one request.';
-
 const NO_RECONNECTION = 'The lock ends with its connection. Stop the work when that connection ends, and do not reconnect silently.';
+
+const DURABLE_COUNTER = 'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
 
 /** Only causes that the history proves. */
 const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
   'early-release': 'Release the lock only after the work has ended.',
   'error-as-grant': 'Treat an error or a timeout as a refusal, and enter only on a reply that grants the lock.',
   'same-token': OWN_IDENTITY,
-  'stolen-key': ONLY_ITS_OWN,
+  'stolen-key': VIOLATIONS.release.advice,
   minority: 'Enter only after a majority of the servers has granted the lock.',
 };
 
-/** These checks observe the mistake itself. */
 const checkAdvice = (name: string, checks: readonly CheckResult[]): string | undefined => {
   const findings = checks.flatMap((check) => (check.name === name ? check.findings.filter(({ counts }) => counts) : []));
   if (findings.length === 0) return undefined;
-  if (name === 'release') return ONLY_ITS_OWN;
-  if (name === 'continuity') return 'Renew the lock only while it is yours. If a renewal is refused, stop the work.';
-  if (name !== 'fencing') return undefined;
-  return findings.some(({ withoutFault }) => withoutFault)
-    ? 'Take the fencing tokens from a single counter that only increases.'
-    : 'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
+  const lostItsCounter = name === 'fencing' && !findings.some(({ withoutFault }) => withoutFault);
+  return lostItsCounter ? DURABLE_COUNTER : violationNamed(name)?.advice;
 };
 
 type Judged = Pick<RunResult, 'asExpected' | 'accepted' | 'mistakes' | 'checks'>;
@@ -69,7 +60,7 @@ export const remedyOf = (judged: Judged, overlap: DiagnosedOverlap | undefined, 
 const adviceOn = ({ mistakes = [], checks }: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
   const mistake = leadingMistake(mistakes);
   if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
-  const explained = overlap && mistake === `${overlap.check}:${overlap.class}` ? overlap : undefined;
+  const explained = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
   if (explained && reconnectionIn(explained.cause)) return { advice: NO_RECONNECTION };
   const precaution = mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);
   if (precaution) return { precaution, advice: precautionAdvice(precaution, facts) };

@@ -1,7 +1,7 @@
 /** Explains a pass: the contention for the lock, and the faults that it survived. */
 
 import type { EventOf } from '../../model/event.ts';
-import type { CheckName } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import { type BlockedQueue, entriesInWords, waitersOf } from '../checkers/availability/dead-waiters.ts';

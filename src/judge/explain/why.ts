@@ -1,7 +1,7 @@
 /** Explains a verdict in plain words, one sentence per entry. */
 
 import { hasOneHolder } from '../../model/contract.ts';
-import type { CheckName } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { breachBehind } from '../cause/breach.ts';
 import type { DiagnosedOverlap } from '../cause/cause.ts';

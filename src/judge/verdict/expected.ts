@@ -1,6 +1,6 @@
 /** Which violations an expectation covers. */
-import type { AcceptedByFault, CheckName, Expectation, Violation } from '../../model/expectation.ts';
-import { SAFETY } from '../../model/parse-expect.ts';
+import { type AcceptedByFault, type Expectation, SAFETY_VIOLATIONS, type Violation } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
 
 /** Checks whose violations may have caused an overlap, although they do not set `ofOverlap`. */
@@ -38,7 +38,7 @@ const concernsOneOf = ({ key, contenders, from = 0, to = from }: Finding, overla
  * an overrun.
  */
 export const failuresOfEveryLock = (reference: Expectation): AcceptedByFault => {
-  if (reference.kind === 'any') return { violations: SAFETY.map((check) => ({ check })), unavailable: true };
+  if (reference.kind === 'any') return { violations: SAFETY_VIOLATIONS, unavailable: true };
   if (reference.kind === 'unavailable') return { violations: [], unavailable: true };
   const named = [...reference.required, ...reference.allowed];
   const isLate = named.some((violation) => violation.class === 'expired-grant');

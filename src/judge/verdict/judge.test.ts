@@ -2,17 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, HOLDS, KEY } from '../../history/history-builder.fixture.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { type Expectation, violates } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
-import type { FailureConsequence } from '../../model/verdict.ts';
+import type { CheckResult } from '../../model/verdict.ts';
 import { checkHistory } from '../check-history.ts';
-import { type DecidingCheck, judge } from './judge.ts';
+import { judge } from './judge.ts';
 
 const check = (story: HistoryBuilder, expectation?: Expectation) => checkHistory(bytesOf(story.finish()), expectation);
 
 describe('a check that fails', () => {
-  const failing = (decides: FailureConsequence, findings: DecidingCheck['findings'] = []): DecidingCheck => ({
-    name: 'lost-signal',
-    decides,
+  const failing = (name: CheckName, findings: CheckResult['findings'] = []): CheckResult => ({
+    name,
     verdict: 'fail',
     measured: { what: '', value: '' },
     values: {},
@@ -21,13 +21,13 @@ describe('a check that fails', () => {
   const finding = { check: 'lost-signal', text: 'Something.', contenders: [], lines: [], counts: false } as const;
 
   it.each([
-    ['safety', 'violated', 1],
-    ['availability', 'unavailable', 2],
-    ['validity', 'inconclusive', 3],
-    ['nothing', 'inconclusive', 3],
-  ] as const)('never leaves a run that holds: one that decides %s makes it %s', (decides, verdict, exitCode) => {
+    ['ledger', 'violated', 1],
+    ['residue', 'unavailable', 2],
+    ['coverage', 'inconclusive', 3],
+    ['lost-signal', 'inconclusive', 3],
+  ] as const)('never leaves a run that holds: %s makes it %s', (name, verdict, exitCode) => {
     for (const findings of [[], [finding]])
-      expect(judge({ checks: [failing(decides, findings)], damage: [], unproved: [] }, HOLDS)).toMatchObject({ verdict, exitCode });
+      expect(judge({ checks: [failing(name, findings)], damage: [], unproved: [] }, HOLDS)).toMatchObject({ verdict, exitCode });
   });
 });
 

@@ -2,13 +2,10 @@
 import type { Damage } from '../../history/damage.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { Expectation, Violation } from '../../model/expectation.ts';
-import { SAFETY } from '../../model/parse-expect.ts';
-import { type CheckResult, type FailureConsequence, type Finding, figureIn, type Verdict } from '../../model/verdict.ts';
+import { CHECKS, type FailureConsequence } from '../../model/failures.ts';
+import { type CheckResult, type Finding, figureIn, type Verdict } from '../../model/verdict.ts';
 import { expectationInWords, violationInWords } from './expectation-in-words.ts';
-import { covers, failuresOfEveryLock, isExpected, requiresViolation } from './expected.ts';
-
-/** The result of a check, and what a failure means for the run. */
-export type DecidingCheck = CheckResult & { readonly decides: FailureConsequence };
+import { covers, isExpected, requiresViolation } from './expected.ts';
 
 /** A step of the story whose moment did not come. */
 export interface MissedStep {
@@ -18,7 +15,7 @@ export interface MissedStep {
 }
 
 export interface JudgeInput {
-  readonly checks: readonly DecidingCheck[];
+  readonly checks: readonly CheckResult[];
   readonly damage: readonly Damage[];
   /** Unproved or unhealed faults and a moved wall clock, in words. */
   readonly unproved: readonly string[];
@@ -38,8 +35,8 @@ export interface Judgement {
   readonly violations: readonly string[];
   /** The unexpected violations, which decide the verdict. */
   readonly unexpected: readonly Finding[];
-  /** Failures that our own lock of the same kind avoids. Empty for a limit of every such lock. Undefined if nothing failed or the history has no reference. */
-  readonly mistakes?: readonly string[];
+  /** The findings behind a failure, breaches first. Undefined if the lock did not fail. */
+  readonly failures?: readonly Finding[];
   /** Reasons why the run is inconclusive. */
   readonly doubts: readonly string[];
 }
@@ -60,8 +57,7 @@ interface Observations {
   readonly inconclusive: readonly string[];
 }
 
-/** `reference`: the expectation of our own lock of the same kind, if the history has it. */
-export const judge = (input: JudgeInput, stated: Expectation, reference?: Expectation): Judgement => {
+export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
   const expectation = input.damage.length === 0 ? stated : ofAnyClass(stated);
   const seen = observationsOf(input, expectation);
   const verdict = verdictOf(seen);
@@ -80,29 +76,29 @@ export const judge = (input: JudgeInput, stated: Expectation, reference?: Expect
     exitCode,
     violations: [...new Set(seen.violations.map(violationInWords))],
     unexpected: seen.unexpected,
-    ...(reference && failures && { mistakes: mistakesAmong([...breaches, ...failures], seen.overlaps, reference) }),
+    ...(failures && { failures: [...breaches, ...failures] }),
     doubts: [...seen.unknown, ...seen.inconclusive],
   };
 };
 
 const observationsOf = (input: JudgeInput, expectation: Expectation): Observations => {
   const { checks, damage, unproved } = input;
-  const failedChecksDeciding = (what: FailureConsequence): DecidingCheck[] =>
-    checks.filter(({ decides, verdict }) => decides === what && verdict === 'fail');
+  const failedChecksDeciding = (what: FailureConsequence): CheckResult[] =>
+    checks.filter(({ name, verdict }) => CHECKS[name].decides === what && verdict === 'fail');
   const overlaps = checks.flatMap(({ name, findings }) => (name === 'mutual-exclusion' ? findings : []));
   const violations = failedChecksDeciding('safety')
     .flatMap(violationsOf)
     .filter((finding) => !isOfDoubtfulOverlap(finding, overlaps));
   const outages = failedChecksDeciding('availability').flatMap(violationsOf);
   const mayBeUnavailable = allowsOutages(expectation, outages);
-  // A run that must show a violation needs its whole story, so no stall stands in for it.
+  // If a violation is required, a stall does not excuse a missed step.
   const stalls = requiresViolation(expectation) ? [] : outages.filter(({ check }) => check === 'liveness');
   const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
   const failsByStall = hasWorked && stalls.length > 0 && !mayBeUnavailable;
   // The servers' record proves a breach, so a story that is to show one needs no coverage.
   const breaches = violations.filter(({ breach }) => breach);
   const showsItsBreach = expectation.kind === 'violations' && expectation.required.length > 0 && requiredMet(breaches, expectation);
-  const others = checks.filter(({ decides }) => decides !== 'validity');
+  const others = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
   return {
     overlaps,
     violations,
@@ -129,7 +125,7 @@ const gapsOfStory = (
   expectation: Expectation,
 ): string[] => {
   const unexplained = missed.filter((step) => !isExplainedByStall(step, stalls, expectation));
-  const coverage = checks.filter(({ decides }) => decides === 'validity');
+  const coverage = checks.filter(({ name }) => CHECKS[name].decides === 'validity');
   return [
     ...(unexplained.length > 0 ? overlong : []),
     ...unexplained.map(({ text }) => text),
@@ -186,21 +182,6 @@ const whyAccepted = (verdict: Verdict, { violations, overlaps }: Observations, e
   const { accepted: _, why, ...own } = expectation;
   const isAccepted = verdict === 'unavailable' || violations.some((finding) => !isExpected(finding, overlaps, own));
   return isAccepted ? why || 'nobody has said why' : undefined;
-};
-
-/** Failures that a lock of this kind can avoid. A failure that faults cause in every such lock is excused, unless it happened without a fault. */
-const mistakesAmong = (failures: readonly Finding[], overlaps: readonly Finding[], reference: Expectation): readonly string[] => {
-  const isAvoidable = reference.kind === 'violations' && reference.avoidable === true;
-  const shared = isAvoidable ? { violations: [] } : failuresOfEveryLock(reference);
-  const isLimit = (finding: Finding): boolean => {
-    if (finding.breach) return false;
-    if (!SAFETY.some((check) => check === finding.check)) return shared.unavailable === true && !finding.withoutFault;
-    // Any lock can refuse to extend a lost lease.
-    if (finding.check === 'continuity' && !shared.violations.some((violation) => covers(violation, finding))) return false;
-    // A limit is what an acceptance of the shared failures would cover: they need a fault, and include the consequences of their overlaps.
-    return isExpected(finding, overlaps, { kind: 'violations', required: [], allowed: [], accepted: shared });
-  };
-  return [...new Set(failures.filter((finding) => !isLimit(finding)).map(violationInWords))];
 };
 
 /** In a damaged history, a missing line may have decided the class, so that any class is accepted. */

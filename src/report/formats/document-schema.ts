@@ -1,7 +1,6 @@
 /** The schema of the JSON document and of `result.json`. docs/runs.schema.json is generated from it. */
 import { z } from 'zod';
-import type { BreachName, PrecautionName } from '../../model/duty.ts';
-import type { CheckName, OverlapClass } from '../../model/expectation.ts';
+import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
 import type { Witness } from '../../model/service.ts';
 import type { RunResult } from '../../model/verdict.ts';

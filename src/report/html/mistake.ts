@@ -1,6 +1,7 @@
 /** A bug or a missing precaution on the page: its title, its proof, and the advice. */
+
+import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
-import type { Mistake } from '../outcome/own-mistakes.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';

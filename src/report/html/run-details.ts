@@ -1,9 +1,9 @@
 /** All that the page says of one run: what happened, the timeline, the checks, and how to repeat it. */
 import { relative } from 'node:path';
-import type { CheckName } from '../../model/expectation.ts';
+import { mistakesOf } from '../../judge/verdict/mistakes.ts';
+import { CHECKS } from '../../model/failures.ts';
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, CheckVerdict, Finding, Quote, RunResult } from '../../model/verdict.ts';
-import { mistakesOf } from '../outcome/own-mistakes.ts';
 import { addedToReplay, triesOf } from '../outcome/run-in-words.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
@@ -13,22 +13,6 @@ import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
 import { pictureOf } from './picture.ts';
 import { dataIn, html } from './text.ts';
-
-/** What each check requires, for readers who do not know its name. */
-const CHECK_IN_WORDS: Readonly<Record<CheckName, string>> = {
-  'mutual-exclusion': 'never two holders at once',
-  'once-per': 'work is done once in each period',
-  ledger: 'no update is lost',
-  fencing: 'fencing tokens grow',
-  grant: 'the lease has not ended when the lock is granted',
-  continuity: 'no holder extends a lock that it has lost',
-  release: "no holder removes another's key",
-  residue: 'no key stays behind',
-  liveness: 'the lock works again after a fault',
-  thresholds: 'no limit is exceeded',
-  'lost-signal': 'a holder learns that it lost the lock',
-  coverage: 'faults came while the lock was held and wanted',
-};
 
 const CHECK_ICONS: Readonly<Record<CheckVerdict, string>> = {
   pass: icon('passed', 'green'),
@@ -64,7 +48,7 @@ const findingsOf = (findings: readonly Finding[], zero: number | undefined): str
 };
 
 const checkOf = ({ name, verdict, measured, findings }: CheckResult, zero: number | undefined): string =>
-  `<li class="check">${CHECK_ICONS[verdict]}<div><b>${html(name)}</b><span class="unseen"> (${verdict})</span> <small>${html(CHECK_IN_WORDS[name] ?? '')}</small></div><div>${html(`${measured.what}: ${measured.value}`)}</div>${findingsOf(findings, zero)}</li>`;
+  `<li class="check">${CHECK_ICONS[verdict]}<div><b>${html(name)}</b><span class="unseen"> (${verdict})</span> <small>${html(CHECKS[name]?.requires ?? '')}</small></div><div>${html(`${measured.what}: ${measured.value}`)}</div>${findingsOf(findings, zero)}</li>`;
 
 const part = (title: string, content: string): string => `<section class="part"><h4>${title}</h4>\n${content}</section>\n`;
 

@@ -1,6 +1,6 @@
 /** The words that every report has for how a run came out. docs/verdicts.md explains them. */
 import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
-import type { CheckName } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
 import { failsForEveryLockOfItsKind, isCustomLock } from './limits.ts';

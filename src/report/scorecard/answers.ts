@@ -1,8 +1,9 @@
 /** Answers the questions about one custom lock from its runs, and says why a question is open. */
+
+import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { grouped } from '../../model/grouped.ts';
 import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
-import { harmInWords } from '../outcome/harm-in-words.ts';
 import { serversInWords } from '../outcome/limits.ts';
 import { findingOf } from '../outcome/open-finding.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';

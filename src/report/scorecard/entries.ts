@@ -1,8 +1,8 @@
 /** Sorts the runs of a group by their mistakes, so that each mistake is said once. */
 
+import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { Mistake } from '../outcome/own-mistakes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 /** A mistake of the lock, with all runs that show it. */

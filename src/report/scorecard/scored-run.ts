@@ -1,10 +1,12 @@
 /** One run as a scorecard shows it: its word, its sign, and the reason in a sentence or two. */
+
+import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
+import { mistakeInWords } from '../outcome/mistake-in-words.ts';
 import { findingOf } from '../outcome/open-finding.ts';
-import { type Mistake, mistakeInWords, mistakesOf } from '../outcome/own-mistakes.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, hitsLimit, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';

@@ -1,6 +1,6 @@
 /** The report's figures: how long each contender waited, how often the lock was granted, and how soon again after each healing. */
 
-import type { CheckName } from '../../model/expectation.ts';
+import type { CheckName } from '../../model/failures.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';

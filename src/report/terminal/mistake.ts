@@ -1,6 +1,7 @@
 /** Draws a bug or a missing precaution in the terminal: its title, the scenarios that show it, its proof, and the advice. */
+
+import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
-import type { Mistake } from '../outcome/own-mistakes.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';

@@ -1,10 +1,10 @@
 /** The terminal report of one run: phases, timeline, checks with their measured values, why, and the verdict. */
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
+import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS } from '../outcome/limits.ts';
-import { mistakesOf } from '../outcome/own-mistakes.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import { hitsLimit, isKnownBroken, VERDICT_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';

@@ -1,66 +1,32 @@
 /** Names the cause of a failed run. */
 
 import { violationInWords } from '../../judge/verdict/expectation-in-words.ts';
-import { BREACH_NAMES, BREACHES, type BreachName, type Duty } from '../../model/duty.ts';
+import { BREACH_NAMES, BREACHES, type BreachName, DUTIES, HUNT_CAUSES, type HuntCauseName, violationNamed } from '../../model/failures.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 
-export interface Cause {
-  readonly name: string;
+/** A breach, or a cause of model/failures.ts that no breach has proved. */
+export interface HuntCause {
+  readonly name: HuntCauseName;
   readonly sentence: string;
-  /** Set for a broken duty. Its `name` is then that of the duty's group of causes. */
   readonly breach?: BreachName;
-  /** Violations that show it. */
-  readonly shownBy: RegExp;
-  /** The lock stays safe, and keeps contenders waiting. */
-  readonly isStandstill?: true;
-  /** A busy machine can bring it about. So it counts only if it happens again. */
-  readonly dependsOnTime?: true;
+  readonly isStandstill: boolean;
+  readonly dependsOnTime: boolean;
 }
 
-const GROUPS: Readonly<Record<Duty, Pick<Cause, 'name' | 'isStandstill' | 'dependsOnTime'>>> = {
-  'enter only on a grant': { name: 'false-grant' },
-  'touch only your own': { name: 'stolen-key' },
-  'heed a refusal': { name: 'false-extension' },
-  'keep it': { name: 'dropped-lock', dependsOnTime: true },
-  'let go': { name: 'leftover-key', isStandstill: true, dependsOnTime: true },
-  'wake up': { name: 'standstill', isStandstill: true, dependsOnTime: true },
-};
-
-const causeOfBreach = (breach: BreachName): Cause => {
-  const { duty, title } = BREACHES[breach];
-  return { ...GROUPS[duty], breach, sentence: `${title}.`, shownBy: new RegExp(`^${breach}$`) };
-};
-
-/** A cause stands before its possible effects: a stolen key leads to two holders, and those to a lost update. */
-export const CAUSES: readonly Cause[] = [
-  ...BREACH_NAMES.map(causeOfBreach),
-  { name: 'stolen-key', sentence: "A contender releases or extends another holder's lock.", shownBy: /^release$|:chained$/ },
-  { name: 'expired-grant', sentence: 'The lock is granted when its lease is already over.', shownBy: /^grant$|:expired-grant$/ },
-  { name: 'false-extension', sentence: 'An extension succeeds although the lock was lost.', shownBy: /^continuity$/ },
-  { name: 'split-brain', sentence: 'The lock lets a second holder in while the lease of the first is running.', shownBy: /:split-brain$/ },
-  { name: 'fencing', sentence: 'A fencing token is not higher than an earlier one.', shownBy: /^fencing$/ },
-  {
-    name: 'overrun',
-    sentence: 'A holder is in the critical section after its lease has ended.',
-    shownBy: /:overrun$/,
-    dependsOnTime: true,
-  },
-  { name: 'lost-update', sentence: 'An update of the protected data is lost.', shownBy: /^ledger$/, dependsOnTime: true },
-  {
-    name: 'leftover-key',
-    sentence: 'A key stays on the servers after its owner is done.',
-    shownBy: /^residue$/,
-    isStandstill: true,
-    dependsOnTime: true,
-  },
-  {
-    name: 'standstill',
-    sentence: 'Contenders wait for a lock that nobody holds.',
-    shownBy: /^liveness$|^thresholds$/,
-    isStandstill: true,
-    dependsOnTime: true,
-  },
+/** By rank. */
+export const CAUSES: readonly HuntCause[] = [
+  ...BREACH_NAMES.map((breach) => {
+    const { duty, title } = BREACHES[breach];
+    const name = DUTIES[duty];
+    return { ...HUNT_CAUSES[name], name, breach, sentence: `${title}.` };
+  }),
+  ...Object.entries(HUNT_CAUSES).flatMap(([name, { sentence, ...traits }]) =>
+    sentence ? { ...traits, name: name as HuntCauseName, sentence } : [],
+  ),
 ];
+
+const shows = (violation: string, { breach, name }: HuntCause): boolean =>
+  breach ? violation === breach : violationNamed(violation)?.cause === name;
 
 /** `own`: only failures that the built-in lock of the same kind avoids. `any`: all failures. */
 export type Scope = 'own' | 'any';
@@ -73,25 +39,25 @@ const failuresIn = ({ verdict, mistakes = [], checks }: RunResult, scope: Scope)
 };
 
 /** Undefined if the lock did not fail. */
-export const causeOf = (result: RunResult, scope: Scope): Cause | undefined => {
+export const causeOf = (result: RunResult, scope: Scope): HuntCause | undefined => {
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
   return (
     CAUSES.find(({ breach }) => breach === failures[0] && breach) ??
-    CAUSES.find(({ shownBy }) => failures.some((failure) => shownBy.test(failure)))
+    CAUSES.find((cause) => failures.some((failure) => shows(failure, cause)))
   );
 };
 
 /** The name that tells one bug from another. */
-export const idOf = ({ breach, name }: Cause): string => breach ?? name;
+export const idOf = ({ breach, name }: HuntCause): string => breach ?? name;
 
 /** `names`: of single causes, or of their groups. */
-export const isAmong = (cause: Cause, names: ReadonlySet<string>): boolean => names.has(cause.name) || names.has(idOf(cause));
+export const isAmong = (cause: HuntCause, names: ReadonlySet<string>): boolean => names.has(cause.name) || names.has(idOf(cause));
 
 /** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group. */
-export const isReported = (cause: Cause, ids: ReadonlySet<string>): boolean =>
+export const isReported = (cause: HuntCause, ids: ReadonlySet<string>): boolean =>
   CAUSES.some((other) => ids.has(idOf(other)) && (cause.breach ? other === cause : other.name === cause.name));
 
 /** The first finding of a run that shows the cause. */
-export const findingOf = ({ shownBy }: Cause, { checks }: RunResult): Finding | undefined =>
-  checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shownBy.test(violationInWords(finding)));
+export const findingOf = (cause: HuntCause, { checks }: RunResult): Finding | undefined =>
+  checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shows(violationInWords(finding), cause));

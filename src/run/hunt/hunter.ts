@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { Story } from '../../model/scenario.ts';
 import type { Shard } from '../../model/shard.ts';
-import { type Cause, causeOf, idOf, isAmong, isReported } from './cause.ts';
+import { causeOf, type HuntCause, idOf, isAmong, isReported } from './cause.ts';
 import type { HuntGround } from './ground.ts';
 import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
@@ -43,7 +43,7 @@ const bestOf = (finds: readonly Find[]): Find => finds.reduce((best, find) => (r
 /** Yields a find as soon as its story fails reliably, and all others at the end: a violation is real even if it never happens again. */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const search = new Search(options);
-  const pending = new Map<Cause, readonly Find[]>();
+  const pending = new Map<HuntCause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
     const find = await investigate(failure, options);
@@ -100,7 +100,7 @@ class Search {
     return this.#failures.shift();
   }
 
-  ignore(cause: Cause): void {
+  ignore(cause: HuntCause): void {
     this.#reported.add(idOf(cause));
     this.#failures = this.#failures.filter((failure) => failure.cause !== cause);
   }

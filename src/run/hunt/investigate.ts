@@ -1,6 +1,6 @@
 /** Makes a find of a failed run: repeats it, compares it with our own lock, shrinks its story, and counts how often the smallest one fails. */
 import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
-import { classOf } from '../../model/duty.ts';
+import { classOf } from '../../model/failures.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -8,7 +8,7 @@ import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { withDeadline } from '../conductor/run-deadline.ts';
 import { referenceOf } from '../planning/expected-outcome.ts';
-import { type Cause, causeOf, type Scope } from './cause.ts';
+import { causeOf, type HuntCause, type Scope } from './cause.ts';
 import { contentionAlone } from './reductions.ts';
 import { shrink } from './shrink.ts';
 import type { StoryRunner } from './story-runner.ts';
@@ -27,7 +27,7 @@ export interface Failure {
   readonly story: Story;
   /** A run of this story that shows the cause. */
   readonly result: RunResult;
-  readonly cause: Cause;
+  readonly cause: HuntCause;
 }
 
 export interface Find extends Failure {
@@ -44,7 +44,7 @@ export interface Find extends Failure {
   readonly survivor?: string;
 }
 
-export const nameOfFind = ({ breach, name }: Cause, seed: string): string =>
+export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
   `${breach ? classOf(breach) : name}-${seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
 
 const REPEATS = 3;

@@ -22,7 +22,6 @@ const DEATHS_REMEMBERED = 100;
 
 export class Liveness implements Checker {
   readonly name = 'liveness';
-  readonly decides = 'availability';
   readonly on: Handlers;
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;

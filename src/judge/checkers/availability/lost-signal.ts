@@ -16,7 +16,6 @@ import { FirstFindings } from '../first-findings.ts';
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
-  readonly decides = 'nothing';
   /** When the lock of an open hold was granted to another contender. */
   readonly #takenAt = new Map<Hold, Nanos>();
   /** When an extension of an open hold was refused. A later success deletes the entry. */

@@ -30,7 +30,6 @@ interface LeftKey {
 
 export class Residue implements Checker {
   readonly name = 'residue';
-  readonly decides = 'availability';
   readonly #run: RunState;
   readonly #keyOwners: KeyOwners;
   readonly #findings = new FirstFindings();

@@ -28,7 +28,6 @@ type Measured = Pick<CheckResult, 'name' | 'values'>;
 
 export class ThresholdsCheck implements Checker {
   readonly name = 'thresholds';
-  readonly decides = 'availability';
   readonly #thresholds: readonly Threshold[];
   readonly #waits = new Distribution();
   readonly #waitsOf = new Map<string, Distribution>();

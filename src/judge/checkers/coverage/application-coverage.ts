@@ -28,7 +28,6 @@ const meets = (fault: FaultSpan, hold: Hold): boolean => {
 
 export class ApplicationCoverage implements Checker {
   readonly name = 'coverage' as const;
-  readonly decides = 'validity';
   readonly #run: RunState;
   /** A free lock was taken within this time. */
   readonly #interval: Nanos;

@@ -24,7 +24,6 @@ import { UnreadyServers } from './unready-servers.ts';
 
 export class Coverage implements Checker {
   readonly name = 'coverage';
-  readonly decides = 'validity';
   readonly #run: RunState;
   /** The latest grant of each contender and key. */
   readonly #live = new TidyMap<string, Grant>((grant) => !isLive(grant, this.#grantedAt));

@@ -13,7 +13,6 @@ import { mustMeet, neverInjected } from './required-faults.ts';
 
 export class PeriodCoverage implements Checker {
   readonly name = 'coverage' as const;
-  readonly decides = 'validity';
   readonly on: Handlers;
   readonly #run: RunState;
   readonly #lateCopies: LateCopies;

@@ -25,7 +25,6 @@ const LOSSES_SHOWN = 3;
 
 export class WorkCoverage implements Checker {
   readonly name = 'coverage' as const;
-  readonly decides = 'validity';
   readonly on: Handlers;
   readonly #run: RunState;
   /** The faults that must hit a program at work. */

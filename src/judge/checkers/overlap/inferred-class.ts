@@ -2,7 +2,7 @@
 import { longestOf } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { OverlapClass } from '../../../model/expectation.ts';
+import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';

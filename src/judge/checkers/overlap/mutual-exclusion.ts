@@ -3,7 +3,7 @@
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
-import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/expectation.ts';
+import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/failures.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
@@ -28,7 +28,6 @@ interface ReportedOverlaps {
 
 export class MutualExclusion implements Checker {
   readonly name = 'mutual-exclusion';
-  readonly decides = 'safety';
   readonly #run: RunState;
   readonly #overrunExpected: boolean;
   readonly #counts: Record<OverlapKind, number> = {

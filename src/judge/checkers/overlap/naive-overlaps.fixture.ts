@@ -3,7 +3,7 @@
  * no code with the checkers, so that it does not share their mistakes.
  */
 import type { EventOf, HistoryEvent, Outcome } from '../../../model/event.ts';
-import type { OverlapClass } from '../../../model/expectation.ts';
+import type { OverlapClass } from '../../../model/failures.ts';
 import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
 
 export interface NaiveOverlap {

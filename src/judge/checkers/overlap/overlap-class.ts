@@ -6,7 +6,7 @@ import { decisionOf, type Grant, type GrantDecision, type Hold, type LeaseExtens
 import type { Evidence } from '../../../history/lock-model.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { TAP } from '../../../model/conversation.ts';
-import type { OverlapClass } from '../../../model/expectation.ts';
+import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, nearlyAll, RECORDING_LAG, renewalInterval } from '../../../model/tolerances.ts';

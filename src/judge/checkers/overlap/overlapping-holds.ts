@@ -2,7 +2,7 @@
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Hold } from '../../../history/holds.ts';
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../../model/contract.ts';
-import type { OverlapClass } from '../../../model/expectation.ts';
+import type { OverlapClass } from '../../../model/failures.ts';
 
 /** Two holds in the order of their entries: `entering` began before the `exit` of `inside`. */
 export interface HoldPair {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { randomHistory } from '../../../history/random-history.fixture.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
-import { OVERLAP_CLASSES } from '../../../model/expectation.ts';
+import { OVERLAP_CLASSES } from '../../../model/failures.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';
 import { naiveOverlaps } from './naive-overlaps.fixture.ts';

@@ -41,7 +41,6 @@ const areApart = (one: Grant, other: Grant): boolean => {
  */
 export class ContinuityCheck implements Checker {
   readonly name = 'continuity';
-  readonly decides = 'safety';
   readonly #holds: Holds;
   readonly #hasTtl: boolean;
   /** Otherwise another holder does not show whose lease had ended. */

@@ -14,7 +14,6 @@ interface TokenGrant {
 
 export class FencingCheck implements Checker {
   readonly name = 'fencing';
-  readonly decides = 'safety';
   /** By key: the tokens with their grants. */
   readonly #tokens = new Map<string, Map<bigint, Grant>>();
   /** By key: grants in file order, each with a higher token than all before. */

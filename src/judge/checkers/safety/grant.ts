@@ -13,7 +13,6 @@ const timeLeft = ({ at, leaseEnd }: GrantDecision): Millis => millis(leaseEnd - 
 
 export class GrantCheck implements Checker {
   readonly name = 'grant';
-  readonly decides = 'safety';
   readonly #ttl: Millis | undefined;
   readonly #findings = new FirstFindings();
   readonly #grants: readonly Grant[];

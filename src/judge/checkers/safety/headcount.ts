@@ -13,7 +13,6 @@ const CROWDS_KEPT = 100;
 
 export class Headcount implements Checker {
   readonly name = 'ledger';
-  readonly decides = 'safety';
   readonly #run: RunState;
   readonly #permits: number;
   readonly #crowds: { readonly key: string; readonly users: readonly Hold[]; readonly line: number }[] = [];

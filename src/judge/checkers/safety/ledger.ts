@@ -46,7 +46,6 @@ interface Write {
  */
 export class LedgerCheck implements Checker {
   readonly name = 'ledger';
-  readonly decides = 'safety';
   readonly #holds: Holds;
   readonly #fenced: boolean;
   readonly #stores: Begin['stores'];

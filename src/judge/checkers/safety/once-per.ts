@@ -23,7 +23,6 @@ interface Job {
 
 export class OncePer implements Checker {
   readonly name = 'once-per';
-  readonly decides = 'safety';
   readonly #run: RunState;
   readonly #periods: RunPeriods;
   /** All holds in the order of their entries. A period has few, and a run few periods. */

@@ -10,7 +10,6 @@ import { GrantFindings } from './grant-findings.ts';
 
 export class ReleaseCheck implements Checker {
   readonly name = 'release';
-  readonly decides = 'safety';
   readonly #findings = new GrantFindings();
   #releases = 0;
   #thefts = 0;

@@ -1,11 +1,12 @@
 /** Comes to a verdict on logs that people have, in the form that a run's has. */
 
-import { type Expectation, OVERLAP_CLASSES } from '../../../model/expectation.ts';
+import type { Expectation } from '../../../model/expectation.ts';
+import { OVERLAP_CLASSES } from '../../../model/failures.ts';
 import { EVER } from '../../../model/period.ts';
 import { duration, list, plural } from '../../../model/phrases.ts';
 import { millis, nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding, Quote, RunResult } from '../../../model/verdict.ts';
-import { type DecidingCheck, judge } from '../../verdict/judge.ts';
+import { judge } from '../../verdict/judge.ts';
 import { writerOf } from '../files/log-files.ts';
 import type { JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
@@ -83,9 +84,8 @@ export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version
       }),
   );
   const isViolated = violations.some(({ counts }) => counts);
-  const exclusion: DecidingCheck = {
+  const exclusion: CheckResult = {
     name: 'mutual-exclusion',
-    decides: 'safety',
     verdict: isViolated
       ? 'fail'
       : doubts.length > 0 || violations.length > 0
@@ -127,7 +127,7 @@ export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version
     asExpected,
     ...(accepted !== undefined && { accepted }),
     exitCode,
-    checks: checks.map(({ decides: _, ...check }): CheckResult => check),
+    checks,
     outcome: found.length > 0 ? found.slice(0, 3) : verdict === 'holds' ? passInWords(judged, words) : [],
     ...(found[0] !== undefined && { inShort: found[0] }),
     doubts: judgement.doubts,
@@ -249,16 +249,15 @@ const unreadLogs = ({ logs }: JudgedLogs): string[] => {
 };
 
 /** The doubt about the order or the names of the locks is reported once, with mutual exclusion. */
-const ONCE_PER_UNKNOWN: DecidingCheck = {
+const ONCE_PER_UNKNOWN: CheckResult = {
   name: 'once-per',
-  decides: 'safety',
   verdict: 'info',
   measured: { what: 'repeats', value: 'not certain' },
   values: { repeats: 0 },
   findings: [],
 };
 
-const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): DecidingCheck => {
+const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): CheckResult => {
   const { repeats: all = [], count = 0, close, zoneDependent, period } = repeats ?? {};
   const findings = all.map((repeat) =>
     find(
@@ -279,7 +278,6 @@ const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): Deciding
     : [];
   return {
     name: 'once-per',
-    decides: 'safety',
     verdict: count > 0 ? 'fail' : uncertain ? 'inconclusive' : 'pass',
     measured: {
       what: period === EVER ? 'once per job' : `once per ${period?.words}`,

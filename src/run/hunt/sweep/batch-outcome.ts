@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { CAUSES, type Cause, causeOf, findingOf } from '../cause.ts';
+import { CAUSES, causeOf, findingOf, type HuntCause } from '../cause.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 import { hitsServers } from './trial-story.ts';
 
 export interface Suspicion {
-  readonly cause: Cause;
+  readonly cause: HuntCause;
   /** The trials up to the one in which it showed. Empty if it showed in the warm-up. */
   readonly trials: readonly PlannedTrial[];
 }
@@ -27,7 +27,7 @@ export interface BatchOutcome {
 }
 
 /** Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can explain. */
-export const causesIn = (result: RunResult, trials: readonly PlannedTrial[], isStuck: boolean): Cause[] => {
+export const causesIn = (result: RunResult, trials: readonly PlannedTrial[], isStuck: boolean): HuntCause[] => {
   const breaches = CAUSES.filter((cause) => cause.breach && findingOf(cause, result));
   const other = causeOf(result, 'own');
   if (breaches.length > 0 || !other || trials.some(hitsServers)) return breaches;

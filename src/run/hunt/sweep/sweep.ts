@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Story } from '../../../model/scenario.ts';
 import { type Clock, type Millis, millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { type Cause, idOf, isAmong, isReported } from '../cause.ts';
+import { type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import type { SweepTally, Tally } from '../tally.ts';
@@ -164,7 +164,7 @@ export class Sweep {
     return true;
   }
 
-  async #shows(cause: Cause, result: RunResult, trials: readonly PlannedTrial[]): Promise<boolean> {
+  async #shows(cause: HuntCause, result: RunResult, trials: readonly PlannedTrial[]): Promise<boolean> {
     return (await outcomeOfBatch(result, trials)).suspicions.some((suspicion) => suspicion.cause === cause);
   }
 

@@ -2,10 +2,9 @@
 
 import { z } from 'zod';
 import { contractSchema } from '../../../model/contract-schema.ts';
-import { BREACH_NAMES } from '../../../model/duty.ts';
-import { CHECK_NAMES, OVERLAP_CLASSES } from '../../../model/expectation.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
-import { parseExpect, SAFETY } from '../../../model/parse-expect.ts';
+import { BREACH_NAMES, CHECK_NAMES, checkOf, isSafetyCheck, OVERLAP_CLASSES } from '../../../model/failures.ts';
+import { parseExpect } from '../../../model/parse-expect.ts';
 import { ASKER_NAME, LOCK_FEATURES, LOCK_KINDS, MOST_ASKERS, TRIGGER_EVENTS } from '../../../model/scenario.ts';
 import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import { trialForm } from './trial-schema.ts';
@@ -31,7 +30,7 @@ const EXPECTATIONS = [
   'violated',
   ...CHECK_NAMES.map((check) => `violated:${check}` as const),
   ...OVERLAP_CLASSES.map((overlap) => `violated:mutual-exclusion:${overlap}` as const),
-  ...BREACH_NAMES.filter((name) => SAFETY.some((check) => name.startsWith(check))).map((name) => `violated:${name}` as const),
+  ...BREACH_NAMES.filter((name) => isSafetyCheck(checkOf(name))).map((name) => `violated:${name}` as const),
   'unavailable',
   'any',
 ] as const;

@@ -1,0 +1,34 @@
+/** Has the dispatcher call a checker for each line, and turns its exceptions into the verdict `unknown`. */
+import { messageOf } from '../../model/errors.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { CheckResult } from '../../model/verdict.ts';
+import type { Checker } from './checker.ts';
+import type { EventDispatcher } from './event-dispatcher.ts';
+
+export class GuardedChecker {
+  readonly #checker: Checker;
+  #failure: string | undefined;
+
+  constructor(checker: Checker, dispatcher: EventDispatcher) {
+    this.#checker = checker;
+    dispatcher.add(checker.on, (error) => {
+      this.#failure = messageOf(error);
+    });
+  }
+
+  conclude(lastAt: Nanos, before: readonly CheckResult[]): CheckResult {
+    const { name } = this.#checker;
+    try {
+      if (this.#failure === undefined) return this.#checker.conclude(lastAt, before);
+    } catch (error) {
+      this.#failure = messageOf(error);
+    }
+    return {
+      name,
+      verdict: 'unknown',
+      measured: { what: 'the check itself failed', value: this.#failure },
+      values: {},
+      findings: [],
+    };
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * A lock's mistakes: the failures that a lock of its kind can avoid. `mistakesAmong` finds them while a history is judged, and a result stores their names.
+ * `mistakesOf` chooses from a result the ones that every report shows.
+ */
+import type { Breach } from '../../model/duty.ts';
+import type { Expectation } from '../../model/expectation.ts';
+import { BREACHES, CHECK_NAMES, CHECKS, checkOf, isSafetyCheck, PRECAUTIONS, violationNamed } from '../../model/failures.ts';
+import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
+import { type Cause, type DiagnosedOverlap, hasHolders, isDiagnosed, reconnectionIn } from '../cause/cause.ts';
+import type { Facts } from '../cause/facts.ts';
+import { allFollowFreezes } from '../cause/frozen-holder.ts';
+import { decisiveOverlap } from './decisive-overlap.ts';
+import { violationInWords } from './expectation-in-words.ts';
+import { covers, failuresOfEveryLock, isExpected } from './expected.ts';
+
+/** `reference`: the expectation of the built-in lock of the same kind. Empty if every failure is a limit of that kind. */
+export const mistakesAmong = (
+  failures: readonly Finding[],
+  checks: readonly CheckResult[],
+  reference: Expectation,
+  facts: Facts,
+): readonly string[] => {
+  const findings = checks.flatMap((check) => check.findings);
+  const overlaps = findings.filter(({ check }) => check === 'mutual-exclusion');
+  const avoidable = failures.filter((finding) => !isLimit(finding, overlaps, reference)).map(violationInWords);
+  const overlap = decisiveOverlap(checks);
+  const isProved = findings.some(({ breach }) => breach);
+  return [...new Set(overlap && isDiagnosed(overlap) && !isProved ? byCause(avoidable, overlap, findings, facts) : avoidable)];
+};
+
+/** Whether faults cause this failure in every lock of the kind. */
+const isLimit = (finding: Finding, overlaps: readonly Finding[], reference: Expectation): boolean => {
+  if (finding.breach || (reference.kind === 'violations' && reference.avoidable)) return false;
+  const shared = failuresOfEveryLock(reference);
+  if (!isSafetyCheck(finding.check)) return shared.unavailable === true && !finding.withoutFault;
+  // Any lock can refuse to extend a lost lease.
+  if (finding.check === 'continuity' && !shared.violations.some((violation) => covers(violation, finding))) return false;
+  // A limit is what an acceptance of the shared failures would cover: they need a fault, and include the consequences of their overlaps.
+  return isExpected(finding, overlaps, { kind: 'violations', required: [], allowed: [], accepted: shared });
+};
+
+/** The reference knows only the class of an overlap. Its cause can turn a limit into a mistake, and a mistake into a limit. */
+const byCause = (mistakes: readonly string[], overlap: DiagnosedOverlap, findings: readonly Finding[], facts: Facts): readonly string[] => {
+  if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) return [violationInWords(overlap), ...mistakes];
+  if (mistakes.length === 0) return mistakes;
+  const diagnosed = findings.filter(isDiagnosed);
+  if (allFollowFreezes(diagnosed, facts)) {
+    const others = findings.filter((finding) => finding.counts && !finding.ofOverlap && !isDiagnosed(finding)).map(violationInWords);
+    return mistakes.filter((name) => others.includes(name));
+  }
+  if (hasExpiredVotes(overlap)) return ['grant', ...mistakes];
+  const splitBrains = diagnosed.filter((finding) => finding.class === 'split-brain');
+  const followsRestart = splitBrains.length > 0 && splitBrains.every(({ cause }) => wasLostInRestart(cause, facts));
+  return followsRestart && mistakes.every((name) => name === 'mutual-exclusion:split-brain' || name === 'ledger') ? [] : mistakes;
+};
+
+/** The only server came back from a kill, and granted the lock again. A client with a lease cannot notice that. */
+const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
+  cause.kind === 'server-killed' &&
+  run.servers.nodes.length === 1 &&
+  run.lock.timeout !== undefined &&
+  cause.kill.healAt < cause.later.grant.okAt;
+
+/** The servers were frozen, but the holder was not paused. A timer in the holder could have stopped its work in time. */
+const couldHaveLeft = (cause: Cause): boolean => cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
+
+const hasExpiredVotes = ({ class: name, cause }: DiagnosedOverlap): boolean =>
+  name === 'split-brain' && hasHolders(cause) && [cause.earlier, cause.later].some(({ votes }) => votes === 'expired');
+
+/** The mistake that a report names, by the ranks of model/failures.ts. */
+export const leadingMistake = (mistakes: readonly string[]): string | undefined => {
+  const rankOf = (name = '') => violationNamed(name)?.rank ?? 'plain';
+  const ranked = (rank: ReturnType<typeof rankOf>) => mistakes.find((name) => rankOf(name) === rank);
+  return ranked('root') ?? (rankOf(mistakes[0]) === 'lapse' ? ranked('plain') : undefined) ?? mistakes[0];
+};
+
+export interface Mistake {
+  readonly kind: 'bug' | 'precaution' | 'cause-unknown';
+  /** The name of a breach, of a precaution, or else of a violation. */
+  readonly name: string;
+  /** A short sentence, the same for all runs that show this mistake. */
+  readonly title: string;
+  /** Absent if the cause is not known. */
+  readonly advice?: string;
+  readonly breach?: Breach;
+  /** What happened, unless the report already explains it as the run's overlap. */
+  readonly text?: string;
+}
+
+/** The first finding of each breach, in the order of `mistakes`. A later version's result may have a name that is not known here. */
+const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]): Mistake[] => {
+  const rank = ({ name }: Mistake): number => (mistakes.includes(name) ? mistakes.indexOf(name) : mistakes.length);
+  return findings
+    .flatMap(({ breach, text }): Mistake[] =>
+      breach
+        ? [{ kind: 'bug', name: breach.name, title: BREACHES[breach.name]?.title ?? breach.name, advice: breach.advice, breach, text }]
+        : [],
+    )
+    .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index)
+    .toSorted((one, other) => rank(one) - rank(other));
+};
+
+/** All breaches, or else the missing precaution, or else the leading mistake. */
+export const mistakesOf = (result: RunResult): readonly Mistake[] => {
+  const { mistakes = [], precaution, advice, checks, causeUnknown } = result;
+  const counting = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
+  const breaches = breachesAmong(counting, mistakes);
+  if (breaches.length > 0) return breaches;
+  const remedy = advice === undefined || causeUnknown ? {} : { advice };
+  if (precaution) return [{ kind: 'precaution', name: precaution, title: PRECAUTIONS[precaution]?.title ?? precaution, ...remedy }];
+  const name = leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? violationInWords(counting[0]) : '');
+  const title = causeUnknown ? harmInWords(result).replace(/^./, (letter) => letter.toUpperCase()) : violationNamed(name)?.title;
+  if (title === undefined) return [];
+  const overlap = decisiveOverlap(checks);
+  const isExplained = overlap && violationInWords(overlap) === name;
+  const found = isExplained ? undefined : counting.find((finding) => violationInWords(finding) === name);
+  return [{ kind: causeUnknown ? 'cause-unknown' : 'bug', name, title, ...remedy, ...(found && { text: found.text }) }];
+};
+
+/** The worst harm of a run, in a few words that name no cause. The lock's own mistakes come first, since a run may also have hit a limit. */
+export const harmInWords = ({ checks, mistakes = [], verdict }: RunResult): string => {
+  const worstOf = (names: readonly string[]) =>
+    CHECK_NAMES.flatMap((name) => (names.includes(name) && CHECKS[name].harm) || []).toSorted((one, other) => one.rank - other.rank)[0];
+  const failed = checks.filter((check) => check.verdict === 'fail').map(({ name }) => name);
+  const harm = worstOf(mistakes.map(checkOf)) ?? worstOf(failed);
+  return harm?.text ?? (verdict === 'violated' ? 'a safety check fails' : CHECKS.liveness.harm.text);
+};

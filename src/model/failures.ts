@@ -1,0 +1,360 @@
+/**
+ * Every released name of a failure, with all that the judge, the reports and `hunt` know about it. docs/verdicts.md explains the names.
+ * A failure is a violation of a check. If the servers' record proves which duty the lock broke, the violation is a breach.
+ */
+
+// Checks
+
+/** What a failed check makes of the run: violated, unavailable or inconclusive. A check that decides nothing only informs, and must not fail. */
+export type FailureConsequence = 'safety' | 'availability' | 'validity' | 'nothing';
+
+interface CheckRow {
+  readonly decides: FailureConsequence;
+  /** For readers who do not know its name. */
+  readonly requires: string;
+  /** What its failure does, without naming a cause. A report names the harm with the lowest rank. */
+  readonly harm: { readonly rank: number; readonly text: string } | undefined;
+}
+
+/** In the order of the reports. */
+export const CHECKS = {
+  'mutual-exclusion': { decides: 'safety', requires: 'never two holders at once', harm: { rank: 1, text: 'holders overlap' } },
+  'once-per': { decides: 'safety', requires: 'work is done once in each period', harm: { rank: 2, text: 'work is not done exactly once' } },
+  ledger: { decides: 'safety', requires: 'no update is lost', harm: { rank: 3, text: 'updates are lost' } },
+  fencing: { decides: 'safety', requires: 'fencing tokens grow', harm: { rank: 7, text: 'fencing tokens do not grow' } },
+  grant: {
+    decides: 'safety',
+    requires: 'the lease has not ended when the lock is granted',
+    harm: { rank: 5, text: 'a grant has no valid lease' },
+  },
+  continuity: {
+    decides: 'safety',
+    requires: 'no holder extends a lock that it has lost',
+    harm: { rank: 6, text: 'a lost lock is renewed' },
+  },
+  release: {
+    decides: 'safety',
+    requires: "no holder removes another's key",
+    harm: { rank: 4, text: "a holder's key is removed or changed" },
+  },
+  residue: { decides: 'availability', requires: 'no key stays behind', harm: { rank: 9, text: 'a key stays behind' } },
+  liveness: { decides: 'availability', requires: 'the lock works again after a fault', harm: { rank: 8, text: 'the lock is not granted' } },
+  thresholds: { decides: 'availability', requires: 'no limit is exceeded', harm: { rank: 10, text: 'a threshold is missed' } },
+  'lost-signal': { decides: 'nothing', requires: 'a holder learns that it lost the lock', harm: undefined },
+  coverage: { decides: 'validity', requires: 'faults came while the lock was held and wanted', harm: undefined },
+} as const satisfies Readonly<Record<string, CheckRow>>;
+
+export type CheckName = keyof typeof CHECKS;
+export const CHECK_NAMES = Object.keys(CHECKS) as CheckName[];
+
+/** A later version's result may name a check that is not known here. */
+export const isSafetyCheck = (name: CheckName): boolean => CHECKS[name]?.decides === 'safety';
+
+/** The checks that a lock can fail. */
+type LockCheck = { [C in CheckName]: (typeof CHECKS)[C]['decides'] extends 'safety' | 'availability' ? C : never }[CheckName];
+
+// Causes of `hunt`
+
+interface HuntCauseRow {
+  /** Describes a find without a breach. Undefined if only a breach shows this cause. */
+  readonly sentence: string | undefined;
+  /** The lock stays safe, and keeps contenders waiting. */
+  readonly isStandstill: boolean;
+  /** A busy machine can produce it, so it counts only if it happens again. */
+  readonly dependsOnTime: boolean;
+}
+
+const CERTAIN = { isStandstill: false, dependsOnTime: false } as const;
+const TIMED = { isStandstill: false, dependsOnTime: true } as const;
+const STANDSTILL = { isStandstill: true, dependsOnTime: true } as const;
+
+/** A cause stands before its possible effects: a stolen key leads to two holders, and those to a lost update. */
+export const HUNT_CAUSES = {
+  'false-grant': { ...CERTAIN, sentence: undefined },
+  'stolen-key': { ...CERTAIN, sentence: "A contender releases or extends another holder's lock." },
+  'expired-grant': { ...CERTAIN, sentence: 'The lock is granted when its lease is already over.' },
+  'false-extension': { ...CERTAIN, sentence: 'An extension succeeds although the lock was lost.' },
+  'split-brain': { ...CERTAIN, sentence: 'The lock lets a second holder in while the lease of the first is running.' },
+  fencing: { ...CERTAIN, sentence: 'A fencing token is not higher than an earlier one.' },
+  'dropped-lock': { ...TIMED, sentence: undefined },
+  overrun: { ...TIMED, sentence: 'A holder is in the critical section after its lease has ended.' },
+  'lost-update': { ...TIMED, sentence: 'An update of the protected data is lost.' },
+  'leftover-key': { ...STANDSTILL, sentence: 'A key stays on the servers after its owner is done.' },
+  standstill: { ...STANDSTILL, sentence: 'Contenders wait for a lock that nobody holds.' },
+} as const satisfies Readonly<Record<string, HuntCauseRow>>;
+
+export type HuntCauseName = keyof typeof HUNT_CAUSES;
+
+// Violations that break no named duty
+
+/** Classes of an overlap of two holds. The first that applies is the overlap's. */
+export const OVERLAP_CLASSES = ['undetermined', 'expired-grant', 'overrun', 'chained', 'split-brain'] as const;
+export type OverlapClass = (typeof OVERLAP_CLASSES)[number];
+
+interface ViolationRow {
+  /** Names the bug in a report. Undefined if it is no bug. */
+  readonly title: string | undefined;
+  /** Only where the check observes the mistake itself. Otherwise the advice follows from a cause or a missing precaution. */
+  readonly advice: string | undefined;
+  /**
+   * Which of a run's mistakes a report names. A `root` can cause any overlap, so it always leads. A correct lock can outlive its lease too, so
+   * a `lapse` yields to every `plain` mistake. An `effect` may follow from a lapse, and does not displace it.
+   */
+  readonly rank: 'root' | 'plain' | 'lapse' | 'effect';
+  /** Undefined if `hunt` does not look for it. */
+  readonly cause: HuntCauseName | undefined;
+}
+
+const NO_LEASE = 'It reports a grant without a valid lease';
+const THEFT = "It releases or renews another holder's lock";
+
+export const VIOLATIONS = {
+  'mutual-exclusion:undetermined': { title: 'It admits two holders at once', advice: undefined, rank: 'plain', cause: undefined },
+  'mutual-exclusion:expired-grant': { title: NO_LEASE, advice: undefined, rank: 'lapse', cause: 'expired-grant' },
+  'mutual-exclusion:overrun': {
+    title: 'A holder keeps working after its lock has ended',
+    advice: undefined,
+    rank: 'lapse',
+    cause: 'overrun',
+  },
+  'mutual-exclusion:chained': { title: THEFT, advice: undefined, rank: 'plain', cause: 'stolen-key' },
+  'mutual-exclusion:split-brain': {
+    title: 'It admits a second holder while the first has the lock',
+    advice: undefined,
+    rank: 'plain',
+    cause: 'split-brain',
+  },
+  'once-per': { title: 'A scheduled job runs twice, or is skipped', advice: undefined, rank: 'plain', cause: undefined },
+  ledger: { title: 'It loses updates of the protected data', advice: undefined, rank: 'effect', cause: 'lost-update' },
+  fencing: {
+    title: 'Its fencing tokens do not always grow',
+    advice: 'Take the fencing tokens from a single counter that only increases.',
+    rank: 'plain',
+    cause: 'fencing',
+  },
+  grant: { title: NO_LEASE, advice: undefined, rank: 'effect', cause: 'expired-grant' },
+  continuity: {
+    title: 'It renews a lock that it has lost',
+    advice: 'Renew the lock only while it is yours. If a renewal is refused, stop the work.',
+    rank: 'plain',
+    cause: 'false-extension',
+  },
+  release: {
+    title: THEFT,
+    advice: 'Release and renew the lock only while it is yours: compare the owner and change the key in one request.',
+    rank: 'root',
+    cause: 'stolen-key',
+  },
+  residue: { title: 'It leaves keys behind', advice: undefined, rank: 'plain', cause: 'leftover-key' },
+  liveness: { title: 'It stops granting the lock', advice: undefined, rank: 'plain', cause: 'standstill' },
+  thresholds: { title: undefined, advice: undefined, rank: 'plain', cause: 'standstill' },
+} as const satisfies Readonly<Record<`mutual-exclusion:${OverlapClass}` | Exclude<LockCheck, 'mutual-exclusion'>, ViolationRow>>;
+
+/** Undefined for a breach, and for a name of a later version. */
+export const violationNamed = (name: string): ViolationRow | undefined => (VIOLATIONS as Readonly<Record<string, ViolationRow>>)[name];
+
+// Breaches
+
+/** What every lock owes under any fault, and the cause under which `hunt` groups the breaches of each duty. */
+export const DUTIES = {
+  'enter only on a grant': 'false-grant',
+  'touch only your own': 'stolen-key',
+  'heed a refusal': 'false-extension',
+  'keep it': 'dropped-lock',
+  'let go': 'leftover-key',
+  'wake up': 'standstill',
+} as const satisfies Readonly<Record<string, HuntCauseName>>;
+
+/** Advice fits the servers of the run. */
+export interface AdvisedServers {
+  readonly count: number;
+  readonly quorum: number;
+  readonly isRedis: boolean;
+}
+
+interface BreachRow {
+  readonly duty: keyof typeof DUTIES;
+  /** Names the bug in a report. */
+  readonly title: string;
+  /** What to change. A rule may replace it where its proof shows a more specific cause. */
+  readonly advice: string | ((servers: AdvisedServers) => string);
+  /** It takes the lock from a holder, and so explains the overlap that follows. */
+  readonly endsLock: boolean;
+}
+
+const atomically =
+  (action: string) =>
+  ({ isRedis }: AdvisedServers): string =>
+    `Compare the token and ${action} in one request: ${isRedis ? 'a script' : 'a conditional request'}.`;
+
+const TELL_HOLDER = 'Stop renewing, and tell the holder: a program prints `lost KEY`.';
+
+/** A breach fails the check before its colon. Breaches rank before all other mistakes, the earliest of a run first. */
+export const BREACHES = {
+  'grant:no-grant': {
+    duty: 'enter only on a grant',
+    title: 'It enters although the servers have not granted the lock',
+    advice: 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
+    endsLock: false,
+  },
+  'grant:out-of-turn': {
+    duty: 'enter only on a grant',
+    title: 'It enters while another contender is ahead of it in the queue',
+    advice: 'After each wake-up, read the whole queue again. Enter only if your entry is the first.',
+    endsLock: false,
+  },
+  'grant:lost-place': {
+    duty: 'enter only on a grant',
+    title: 'It enters after its place in the queue is gone',
+    advice: 'When the wait is over, check that your own entry still exists. If it does not, fail or join the queue again.',
+    endsLock: false,
+  },
+  'grant:minority': {
+    duty: 'enter only on a grant',
+    title: 'It enters with the grants of a minority of the servers',
+    advice: ({ quorum, count }) =>
+      `Enter only if ${quorum} of the ${count} servers have granted the lock. A server that does not answer has not.`,
+    endsLock: false,
+  },
+  'grant:ignored-wait': {
+    duty: 'enter only on a grant',
+    title: 'It sends WAIT, and enters although too few replicas have its key',
+    advice: 'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
+    endsLock: false,
+  },
+  'release:foreign-delete': {
+    duty: 'touch only your own',
+    title: "It deletes another holder's key",
+    advice: atomically('delete'),
+    endsLock: true,
+  },
+  'release:foreign-overwrite': {
+    duty: 'touch only your own',
+    title: "It overwrites another holder's key",
+    advice: atomically('write'),
+    endsLock: true,
+  },
+  'release:foreign-renewal': {
+    duty: 'touch only your own',
+    title: "It prolongs another holder's key",
+    advice: atomically('renew'),
+    endsLock: false,
+  },
+  'continuity:silent-retake': {
+    duty: 'heed a refusal',
+    title: 'It sets a lost key again, and does not tell its holder',
+    advice: `Renew only a key that still has your token. If it is gone, another holder may have been inside. ${TELL_HOLDER}`,
+    endsLock: false,
+  },
+  'continuity:ignored-refusal': {
+    duty: 'heed a refusal',
+    title: 'It goes on renewing after the servers have refused',
+    advice: `A renewal that changes nothing means that the lock is lost. ${TELL_HOLDER}`,
+    endsLock: false,
+  },
+  'continuity:minority-renewal': {
+    duty: 'heed a refusal',
+    title: 'It renews on a minority of the servers, and works on',
+    advice: ({ quorum, count }) =>
+      `A renewal counts only if ${quorum} of the ${count} servers confirm it. Otherwise the lease runs out. ${TELL_HOLDER}`,
+    endsLock: false,
+  },
+  'continuity:early-release': {
+    duty: 'keep it',
+    title: 'It deletes its own key while its holder is still at work',
+    advice: 'Release the lock only when the work is over. If it must be given up earlier, stop the holder first.',
+    endsLock: true,
+  },
+  'continuity:stopped-renewing': {
+    duty: 'keep it',
+    title: 'It stops renewing, although nothing is in its way',
+    advice: 'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
+    endsLock: true,
+  },
+  'continuity:shrinking-lease': {
+    duty: 'keep it',
+    title: 'Its renewals fall behind, until the lease runs out',
+    advice: 'Count each new expiry from the time of its renewal, not from the previous expiry.',
+    endsLock: true,
+  },
+  'residue:no-expiry': {
+    duty: 'let go',
+    title: 'It leaves a key that never expires',
+    advice: 'Give the key an expiry in the request that creates it, such as SET … NX PX.',
+    endsLock: false,
+  },
+  'residue:still-renewed': {
+    duty: 'let go',
+    title: 'It goes on renewing a key that no holder uses',
+    advice: 'Stop the renewal whenever a release ends, also with an error. The key then expires.',
+    endsLock: false,
+  },
+  'residue:abandoned-entry': {
+    duty: 'let go',
+    title: 'It leaves an entry behind that its session keeps alive',
+    advice: 'After an error, look for your own entry and delete it, or end the session. A request without a reply may have been applied.',
+    endsLock: false,
+  },
+  'residue:never-released': {
+    duty: 'let go',
+    title: 'It sends no release, although its link works',
+    advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
+    endsLock: false,
+  },
+  'liveness:lost-wake-up': {
+    duty: 'wake up',
+    title: 'A waiter sleeps on although the lock is free',
+    advice: 'Put a time limit on every wait inside an acquire. When it runs out, try again or fail.',
+    endsLock: false,
+  },
+  'liveness:no-reconnect': {
+    duty: 'wake up',
+    title: 'A waiter hangs after its connection has ended',
+    advice: 'When a connection ends, fail its pending requests, or connect again and repeat them.',
+    endsLock: false,
+  },
+  'liveness:never-granted': {
+    duty: 'wake up',
+    title: 'It keeps failing to take a lock that is free',
+    advice: 'Recover from the error, instead of sending the same request again.',
+    endsLock: false,
+  },
+} as const satisfies Readonly<Record<`${LockCheck}:${string}`, BreachRow>>;
+
+export type BreachName = keyof typeof BREACHES;
+export const BREACH_NAMES = Object.keys(BREACHES) as BreachName[];
+
+/** The part of a breach's name after its check. */
+export type BreachClass = BreachName extends `${string}:${infer Class}` ? Class : never;
+export const classOf = (name: BreachName): BreachClass => name.slice(name.indexOf(':') + 1) as BreachClass;
+/** `name`: of a breach or any other violation. */
+export const checkOf = (name: string): CheckName => name.split(':')[0] as CheckName;
+
+// Precautions
+
+interface PrecautionRow {
+  readonly title: string;
+  /** `timer`: what ends the lock of a silent holder. Undefined if only its connection does. */
+  readonly advice: (timer: 'lease' | 'session' | undefined) => string;
+}
+
+/** What a lock may leave out without a bug. A holder then works on after the lock is gone. */
+export const PRECAUTIONS = {
+  'no-renewal': {
+    title: 'It does not renew its lease, so longer work loses the lock',
+    advice: () => 'Renew the lease until the work is done, or use a lease that outlasts the work.',
+  },
+  'no-validity-check': {
+    title: 'It does not check the time that is left, so a late grant lets it enter without a lease',
+    advice: () => 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.',
+  },
+  'no-lost-signal': {
+    title: 'It does not stop a holder in time that is cut off or has lost the lock',
+    advice: (timer) =>
+      timer
+        ? `Count the ${timer} from when the last confirmed renewal was sent, and stop the work before it can end.`
+        : 'Stop the work when the connection that holds the lock ends or stops answering.',
+  },
+} as const satisfies Readonly<Record<string, PrecautionRow>>;
+
+export type PrecautionName = keyof typeof PRECAUTIONS;

@@ -1,0 +1,16 @@
+/** A mistake as plain lines. */
+import type { Mistake } from '../../judge/verdict/mistakes.ts';
+import { proofInWords } from './proof-in-words.ts';
+
+const MISTAKE_LABELS = {
+  bug: 'Bug in the lock',
+  precaution: 'Precaution it does not take',
+  'cause-unknown': 'Failed, cause unknown',
+} as const;
+
+/** For formats without columns or colours, which escape the lines themselves. */
+export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => [
+  `${MISTAKE_LABELS[kind]}: ${title}`,
+  ...(breach ? proofInWords(breach).map((line) => `  ${line}`) : []),
+  ...(advice === undefined ? [] : [`To change: ${advice}`]),
+];
