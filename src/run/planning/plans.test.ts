@@ -24,6 +24,8 @@ const customLock = (source: Source, on: TopologyKind, traits: Partial<LockTraits
     traits: { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false, ...traits },
   });
 
+const LOCKS_OF_SERVICE = { pattern: 'order:*', releases: ['DEL'] };
+
 const CUSTOM_LOCKS: Readonly<Record<string, LockDefinition>> = {
   program: customLock(PROGRAM, 'single'),
   'program-on-three-servers': customLock(PROGRAM, 'independent', { servers: 3, ownTtl: 30_000 }),
@@ -33,6 +35,15 @@ const CUSTOM_LOCKS: Readonly<Record<string, LockDefinition>> = {
   session: customLock(PROGRAM, 'zookeeper', { renews: true, ownTtl: 6_000, queues: true }),
   connection: customLock(PROGRAM, 'postgresql', { ownTtl: null }),
   'job-queue': customLock(PROGRAM, 'sentinel', { jobDuration: 2_000 }),
+  service: customLock(PROGRAM, 'sentinel', {
+    ownTtl: 3_000,
+    jobDuration: 200,
+    service: { hasOwnWork: false, busiestKey: 'order:7', locks: LOCKS_OF_SERVICE },
+  }),
+  'service-with-own-work': customLock(PROGRAM, 'single', {
+    jobDuration: 200,
+    service: { hasOwnWork: true, busiestKey: 'order:7', locks: LOCKS_OF_SERVICE, log: { sample: [], prefix: '', suffix: '' } },
+  }),
   'unknown-server': customLock(PROGRAM, 'other', { ownTtl: 7_500, askedTtl: 7_000, serverNames: ['a', 'b'] }),
 };
 
