@@ -41,7 +41,7 @@ export interface ReportedTraits {
   readonly cancels?: true;
 }
 
-/** The traits that a preflight has found. Run files store them (run/conductor/recipe.ts). */
+/** The traits that a preflight has found. Run files store them (run/conductor/recipe.ts), and lock-profile.ts draws the conclusions. */
 export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
   readonly key: string;
@@ -108,8 +108,6 @@ export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
 /** A key that never expires, and belongs to no session, may have a lease in its value, also in a form that the preflight cannot read. */
 export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
   traits.leaseInValue === true || (can(on, 'redis') && !hasLease(traits) && !traits.renews);
-
-export const isSelfDriven = (traits: LockTraits | undefined): boolean => traits?.jobDuration !== undefined;
 
 /** Undefined unless it is judged by its work alone. */
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {

@@ -30,6 +30,8 @@ export interface FaultEffects {
   readonly cutsLinks?: true;
   /** Requests or replies on contenders' links do not arrive, whether their connections stand or not. */
   readonly losesRequests?: true;
+  /** Contenders' connections are closed, idle ones too. */
+  readonly closesConnections?: true;
   /** The tap does it to a request, in a trial. It is not in the catalogue of faults. */
   readonly atRequest?: true;
   /** It acts on a contender's process. */
@@ -52,7 +54,7 @@ const EFFECTS = {
   'slow-close': {},
   reset: { losesRequests: true },
   cut: { cutsLinks: true, losesRequests: true, stallsHolder: true },
-  refuse: { losesRequests: true },
+  refuse: { losesRequests: true, closesConnections: true },
   'hold-replies': { holdsReplies: true },
   kill: { silencesNode: 'went down', stopsNode: true, losesKeys: true, deposesPrimary: true },
   pause: { silencesNode: 'froze', stopsNode: true, deposesPrimary: true, stallsHolder: true },

@@ -90,9 +90,6 @@ export interface ServiceTraits {
 export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witness =>
   callsWork ? 'work' : log ? 'log' : application ? 'events' : 'requests';
 
-/** Whether the test can decide which copy asks for one key when, and keep its holder inside. */
-export const isSteered = (service: ServiceTraits | undefined): boolean => service?.busiestKey !== undefined;
-
 export const matchesPattern = (pattern: string, key: string): boolean => {
   const [prefix = '', suffix] = pattern.split('*');
   if (suffix === undefined) return key === pattern;

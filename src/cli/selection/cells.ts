@@ -2,9 +2,9 @@
 
 import { acceptingLosses } from '../../judge/baseline/baseline.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
-import { isSelfDriven } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
 import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { OWN_SERVERS_HINT } from '../../run/planning/choose-story.ts';
@@ -39,7 +39,7 @@ export const cellsOf = async (
   const customLocks: LockDefinition[] = [];
   for (const preflight of preflights) customLocks.push(await preflight(scenarios));
   const usersServers = usersServersIn(flags, customLocks[0]?.customLock?.source);
-  const selfDriven = customLocks.find(({ customLock }) => isSelfDriven(customLock?.traits));
+  const selfDriven = customLocks.find(({ customLock }) => steeringOf(customLock?.traits) !== 'orders');
   if (flags.work !== undefined && selfDriven)
     throw new UsageError(`--work has no effect on ${selfDriven.name}, which does its own work`, { hint: 'Leave out --work.' });
   const namedLocks = hasCustomLock ? customLocks : flags.lock?.map(builtInLock);

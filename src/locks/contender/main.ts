@@ -4,10 +4,10 @@
  */
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
-import { isSelfDriven } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
 import { randomFrom } from '../../model/random.ts';
 import { askersOf } from '../../model/scenario.ts';
 import { clockFrom, type Millis, nanos } from '../../model/time.ts';
@@ -83,7 +83,7 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     await runService(assignment, assignment.customLock, { gates, ready, rerun, started: run.started, stop: run.stop.signal });
     return done();
   }
-  if (assignment.customLock && isSelfDriven(assignment.customLock.traits)) {
+  if (assignment.customLock && steeringOf(assignment.customLock.traits) !== 'orders') {
     run.watchPauses(); // its work does not wait for `go`
     ready();
     await gates.pass('acquire');

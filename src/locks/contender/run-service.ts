@@ -2,7 +2,7 @@
 import { startsWithStory } from '../../model/application.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
-import { isSteered } from '../../model/service.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from '../custom/driver.ts';
 import type { ServiceProcess } from '../custom/service-process.ts';
@@ -87,7 +87,7 @@ export const runService = async (assignment: Assignment, customLock: CustomLockA
   };
   // The gate does not stop a service's own work. Either the tap holds its first request back, or the service starts later.
   if (hasOwnWork(customLock)) ready();
-  if (hasOwnWork(customLock) && !isSteered(service)) await gates.pass('acquire');
+  if (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates') await gates.pass('acquire');
   if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) await started;
   for (let isFirstEnd = true; !stop.aborted; isFirstEnd = false)
     try {

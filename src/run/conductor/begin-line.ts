@@ -2,8 +2,9 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { hasOneHolder } from '../../model/contract.ts';
-import { hasHiddenLease, isSelfDriven } from '../../model/custom-lock.ts';
+import { hasHiddenLease } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
 import { askerNames, isLongWork } from '../../model/scenario.ts';
 import { witnessOf } from '../../model/service.ts';
 import type { Clock, Origin } from '../../model/time.ts';
@@ -29,13 +30,14 @@ export const beginLineOf = (
   const { ttl, fenced } = story.workload;
   const { grants, needs } = ARRANGEMENTS[topology];
   const traits = lock.customLock?.traits;
+  const takesOrders = steeringOf(traits) === 'orders';
   const { application, log } = traits?.service ?? {};
   // The lease of an application is measured, whatever its servers offer.
   const hasSessions = !application && clientsOf(topology)?.sessions === true;
   const expires = application ? typeof traits?.ownTtl === 'number' : lock.lease && !traits?.leaseInValue;
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
-  const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && !isSelfDriven(traits));
+  const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && takesOrders);
   const isUnkept = !story.steps.some(({ detain }) => detain);
   const asked = askedBy(scenario.stories[topology] ?? story, topology);
   return {
@@ -58,7 +60,7 @@ export const beginLineOf = (
     ...(lock.stores && { stores: lock.stores }),
     ...((traits?.staysWhenFree || contract?.leader) && { staysWhenFree: true }),
     contenders: askerNames(story.workload),
-    ...(isSelfDriven(traits) && { work: true }),
+    ...(!takesOrders && { work: true }),
     ...(traits?.service && { witness: witnessOf(traits.service) }),
     ...(application && {
       application: { interval: application.interval, ...(log?.leader && { leads: true }), ...(isUnkept && { unkept: true }) },

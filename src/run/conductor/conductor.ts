@@ -4,7 +4,6 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness } from '../../model/conversation.ts';
-import { isSelfDriven } from '../../model/custom-lock.ts';
 import { BlindTapError, BypassError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { patternOf } from '../../model/job-lock.ts';
@@ -85,12 +84,8 @@ export class Conductor implements Disposable {
     this.#servers = withUsersServers(planCluster(compose, clusterRequirements(plan)), deployment);
     const { nodes, externalNodes } = this.#servers;
     const keyNodes = [...nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)), ...externalNodes].map(({ name }) => name);
-    const workLog = isSelfDriven(plan.lock.customLock?.traits) ? folder.workLog : undefined;
-    this.#history = new RunHistory(
-      { file: folder.history, clock, ...(workLog !== undefined && { workLog }) },
-      progress,
-      beginLineOf(options, { keys: this.#keys, nodes: keyNodes }),
-    );
+    const begin = beginLineOf(options, { keys: this.#keys, nodes: keyNodes });
+    this.#history = new RunHistory({ file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) }, progress, begin);
   }
 
   /**

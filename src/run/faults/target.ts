@@ -68,6 +68,8 @@ interface TargetWord {
   readonly find: (context: FaultContext) => readonly Node[] | Promise<readonly Node[]>;
   /** What the topology must have for this word. */
   readonly needs?: NodeRole | 'a primary' | 'a minority';
+  /** It picks among the nodes that granted the holder its lock. */
+  readonly ofVotes?: true;
 }
 
 /** The words that may replace a node's name; `votes of c1` is another. */
@@ -76,9 +78,9 @@ const WORDS: Readonly<Record<string, TargetWord>> = {
   minority: { find: (context) => spared(context, context.cluster.lockNodes), needs: 'a minority' },
   majority: { find: ({ cluster: { lockNodes } }) => lockNodes.slice(0, Math.floor(lockNodes.length / 2) + 1) },
   'a node': { find: async (context) => drawOneOf(context, await running(context.cluster.lockNodes)) },
-  votes: { find: runningVotes },
-  'minority of votes': { find: async (context) => spared(context, await runningVotes(context)), needs: 'a minority' },
-  'a vote': { find: async (context) => drawOneOf(context, await runningVotes(context)) },
+  votes: { find: runningVotes, ofVotes: true },
+  'minority of votes': { find: async (context) => spared(context, await runningVotes(context)), needs: 'a minority', ofVotes: true },
+  'a vote': { find: async (context) => drawOneOf(context, await runningVotes(context)), ofVotes: true },
   primary: { find: async (context) => [await findPrimary(context)], needs: 'a primary' },
   replicas: { find: replicas, needs: 'a primary' },
   'a replica': { find: async (context) => drawOneOf(context, await replicas(context)), needs: 'a primary' },
@@ -102,6 +104,10 @@ const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
 };
 
 const votesOf = (word: string): string | undefined => /^votes of (c\d+)$/.exec(word)?.[1];
+
+export const isAboutVotes = (word: string): boolean => WORDS[word]?.ofVotes === true || votesOf(word) !== undefined;
+
+export const needsMinority = (word: string): boolean => WORDS[word]?.needs === 'a minority';
 
 /** The names in a selector, without the words. */
 export const namesIn = (wanted: NodeSelector): string[] => [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));

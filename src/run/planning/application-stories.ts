@@ -87,15 +87,15 @@ const baseline: ForApplication = (application) => {
   const { period, interval } = application;
   const stay = period === undefined ? Math.min(safeStayOf(application), 2 * interval + 2_000) : USUAL_WORK;
   const steps = [{ ...onHolder(application, 'inside', stay), let: [] }, watch(Math.max(stay, 2_000))];
-  const told = story(application, { steps, expect: holds('there is no fault') });
-  return { ...told, recovery: { ...told.recovery, grants: 2 * told.recovery.grants } };
+  const base = story(application, { steps, expect: holds('there is no fault') });
+  return { ...base, recovery: { ...base.recovery, grants: 2 * base.recovery.grants } };
 };
 
 const longWork: ForApplication = (application) => {
   const time = longWorkOf(application);
   const steps = [{ ...onHolder(application, 'inside', time), let: [] }, watch(time), linger];
-  const told = story(application, { steps, expect: holds('its lease is renewed while the work lasts') });
-  return cannotStay(application, time) ?? { ...told, workload: { ...told.workload, hold: [time, time] } };
+  const base = story(application, { steps, expect: holds('its lease is renewed while the work lasts') });
+  return cannotStay(application, time) ?? { ...base, workload: { ...base.workload, hold: [time, time] } };
 };
 
 const killHolder: ForApplication = (application) => {

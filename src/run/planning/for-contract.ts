@@ -1,12 +1,13 @@
 /** Adapts a story, which is written for a mutex, to what its lock promises. */
 import { type Contract, contractInWords, isMutex, MUTEX } from '../../model/contract.ts';
-import { isSelfDriven } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { profileOf, steeringOf } from '../../model/lock-profile.ts';
 import { LONGEST_AWAITED_PERIOD, lateTimerOf, type Period } from '../../model/period.ts';
-import { contenderNames, DEFAULT_LIMIT, type Role, type Step, type Story } from '../../model/scenario.ts';
+import { contenderNames, type Role, type Step, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { injects, isExtended, losesLockInFailover, mapRoles, mapSteps, namesContenders, waitsFor } from './story-steps.ts';
+import { holdsAwaited, withLongerLimits } from './limits.ts';
+import { injects, isExtended, losesLockInFailover, mapSteps, namesContenders, waitsFor, withoutExtensions } from './story-steps.ts';
 
 /**
  * The lock's own contract, with the values of the story and then of the command line.
@@ -29,9 +30,10 @@ export const contractOf = (lock: LockDefinition, requested: Contract | undefined
 export const withDeathAtEntry = (story: Story, { permits, oncePer }: Contract, { customLock }: LockDefinition): Story => {
   const kill = story.steps.at(-1);
   if (!customLock || !(permits || oncePer) || !kill || !injects(kill, 'killsContender') || !isExtended(story)) return story;
-  if (customLock.traits.extends || (customLock.traits.renews && !isSelfDriven(customLock.traits))) return story;
+  const { steering, renewal } = profileOf(customLock);
+  if (steering === 'orders' && (renewal === 'on-demand' || renewal === 'by-itself')) return story;
   const rivals = ['c2', 'c3'];
-  const { extend: _, ...workload } = mapRoles(story, ({ extend: __, ...role }) => role).workload;
+  const { workload } = withoutExtensions(story);
   const steps: Step[] = [
     { ...kill, when: { on: 'event', type: 'enter', by: 'c1' } },
     { name: 'rivals', when: { on: 'previous' }, let: rivals },
@@ -45,7 +47,7 @@ export const forContract = (story: Story, contract: Contract, { customLock }: Lo
   const { permits, readWrite, leader, oncePer } = contract;
   let adapted: Story = { ...story, workload: { ...story.workload, contract } };
   if (story.workload.contract) return adapted;
-  if (permits) adapted = withCompanions(adapted, permits, isSelfDriven(customLock?.traits));
+  if (permits) adapted = withCompanions(adapted, permits, steeringOf(customLock?.traits) === 'orders');
   if (readWrite) adapted = withReaders(adapted);
   if (permits || readWrite) adapted = withWholeLeases(adapted);
   if (leader) adapted = withSlowHandovers(adapted);
@@ -66,13 +68,13 @@ const withRoles = (story: Story, names: readonly string[], change: (index: numbe
  * Adds a contender for each further permit. Where a step waits for a holder, they fill the semaphore while that holder is inside, so that the story's
  * own contenders compete for one permit. Elsewhere they simply contend.
  */
-const withCompanions = (story: Story, permits: number, hasOwnWork: boolean): Story => {
+const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
   const { contenders, waiting = [], roles } = story.workload;
   const all = contenderNames(contenders + permits - 1);
   const companions = all.slice(contenders);
   const workload = { ...story.workload, contenders: all.length };
   const firstEntry = story.steps.find((step) => waitsFor(step, 'enter'));
-  if (hasOwnWork || firstEntry?.when.on !== 'event') return { ...story, workload };
+  if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
   const accompanied = { ...story, workload: { ...workload, companions, waiting: [...waiting, ...companions] } };
   // They must reach the same server as the holder, and keep their leases for as long.
   const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
@@ -93,14 +95,13 @@ const withWholeLeases = (story: Story): Story =>
   );
 
 /** Lets each step and the recovery wait this long for each hold that it counts. */
-const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story => {
-  const slower = mapSteps(story, (step) => {
-    const { when, limit = DEFAULT_LIMIT } = step;
-    const holds = when.on === 'gate' ? when.after + story.workload.contenders : when.on === 'event' ? (when.count ?? 1) + 1 : 0;
-    return { ...step, limit: limit + holds * perHold };
+const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story =>
+  withLongerLimits(story, {
+    // A hold may be under way when a step begins to count events.
+    forStep: (step) => perHold * (holdsAwaited(step, story) + Number(step.when.on === 'event')),
+    forRecovery: (grants + 1) * perHold,
+    grants,
   });
-  return { ...slower, recovery: { ...story.recovery, grants, within: story.recovery.within + (grants + 1) * perHold } };
-};
 
 const LONGEST_TERM: Millis = 1_000;
 

@@ -1,7 +1,8 @@
 /** Scales how long holders work: to longer than the lease, or to the time of `--work`. */
 import { askerNames, type Extension, isLongWork, type Role, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { mapRoles, withLongerLimits } from './story-steps.ts';
+import { withLongerLimits } from './limits.ts';
+import { mapRoles } from './story-steps.ts';
 
 /** Enough to notice renewals that stop after the first one, also with a lease of 30 s. */
 const LONGEST_PAST_LEASE: Millis = 15_000;
@@ -23,7 +24,7 @@ export const withTtl = (story: Story, ttl: Millis): Story => {
   const leased = { ...story, workload: { ...story.workload, ttl } };
   if (!isLongWork(story)) return leased;
   const scaled = mapRoles(leased, (role) => outlasting(role, story.workload.ttl, ttl));
-  return withLongerLimits(scaled, 2 * ttl);
+  return withLongerLimits(scaled, { forStep: () => 2 * ttl });
 };
 
 /** Makes each holder work for the time of `--work`. `renewable`: the lock supports renewal on demand. */
@@ -38,8 +39,7 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
   // After the last step, one more grant is enough to show that the lock works again.
   const grants = Math.min(recovery.grants, steps.length > 0 ? 1 : workload.contenders);
   return {
-    ...withLongerLimits(story, 2 * holdTime),
+    ...withLongerLimits(story, { forStep: () => 2 * holdTime, forRecovery: (grants + 1) * holdTime, grants }),
     workload: { ...workload, roles: Object.fromEntries(roles) },
-    recovery: { ...recovery, grants, within: recovery.within + (grants + 1) * holdTime },
   };
 };

@@ -17,6 +17,7 @@ import { contractOf, forContract, withDeathAtEntry } from './for-contract.ts';
 import { forCustomLock, withNewcomer, withRequestedLease } from './for-custom-lock.ts';
 import { forServerCount } from './for-server-count.ts';
 import { withHoldTime, withTtl } from './hold-time.ts';
+import { withTurns } from './in-turn.ts';
 import { checkLease, lockOptionsOf, type Overrides, withContenders, withThresholds } from './overrides.ts';
 
 /** One run, ready to be executed. */
@@ -55,7 +56,7 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
 
   let story = original;
   if (topology === 'independent' && servers !== undefined) story = forServerCount(story, servers);
-  if (customLock && !isReplay) story = forCustomLock(story, customLock, ttl, scenario.name);
+  if (customLock && !isReplay) story = withTurns(forCustomLock(story, customLock, ttl, scenario.name), customLock.traits.serverNames ?? []);
   if (customLock && isReplay) story = withRequestedLease(story, customLock, ttl);
   const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
   story = withDrawnFaults(story, seed);
@@ -76,19 +77,19 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
 const planForApplication = (
   scenario: Scenario,
   definition: LockDefinition,
-  { topology, story: told }: ApplicationStory,
+  { topology, story: base }: ApplicationStory,
   overrides: Overrides,
 ): RunPlan => {
   const lock = { ...definition, ...(definition.customLock && { customLock: { ...definition.customLock, on: topology } }) };
-  checkServers(scenario.name, { story: told, topology, lock, externalServers: overrides.externalServers });
+  checkServers(scenario.name, { story: base, topology, lock, externalServers: overrides.externalServers });
   const { contract } = lock;
   const expected: Story = {
-    ...told,
-    workload: { ...told.workload, ...(contract && { contract }) },
+    ...base,
+    workload: { ...base.workload, ...(contract && { contract }) },
     expect: holds('nothing else is known of it'),
   };
   const story = withThresholds(withContenders(expected, overrides.contenders), overrides.thresholds);
-  const reference = referenceOf(told, topology, lock);
+  const reference = referenceOf(base, topology, lock);
   return {
     scenario,
     lock,

@@ -1,7 +1,7 @@
 /** Questions about the steps of a story, and a way to change them. */
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import {
-  DEFAULT_LIMIT,
+  type FaultSpec,
   faultsOf,
   type NodeSelector,
   type Role,
@@ -10,7 +10,7 @@ import {
   type Trigger,
   type TriggerEvent,
 } from '../../model/scenario.ts';
-import type { Millis } from '../../model/time.ts';
+import { isAboutVotes } from '../faults/target.ts';
 
 export const mapSteps = (story: Story, change: (step: Step, index: number) => Step): Story => ({
   ...story,
@@ -24,8 +24,21 @@ export const mapRoles = (story: Story, change: (role: Role) => Role): Story => {
   return { ...story, workload: { ...workload, roles: Object.fromEntries(roles) } };
 };
 
-export const withLongerLimits = (story: Story, extra: Millis): Story =>
-  mapSteps(story, (step) => ({ ...step, limit: (step.limit ?? DEFAULT_LIMIT) + extra }));
+export const withoutExtensions = (story: Story): Story => {
+  const { extend: _, ...workload } = story.workload;
+  return mapRoles({ ...story, workload }, ({ extend: __, ...role }) => role);
+};
+
+export const faultsOfSteps = ({ steps }: Story): FaultSpec[] => steps.flatMap((step) => ('inject' in step ? [step.inject] : []));
+
+/** The fault aims at the servers that granted a lock. */
+export const aimsAtVotes = (fault: FaultSpec): boolean => [(fault['nodes'] ?? []) as NodeSelector].flat().some(isAboutVotes);
+
+export const letsIn = (step: Step | undefined): boolean => step !== undefined && 'let' in step && step.let.length > 0;
+
+export const keptBy = (step: Step): readonly string[] => ('keep' in step ? step.keep : []);
+
+export const awaitsPromotion = (step: Step): boolean => 'await' in step && step.await === 'promotion';
 
 export const injects = (step: Step, effect: keyof FaultEffects): boolean => 'inject' in step && effect in effectsOf(step.inject.kind);
 
@@ -34,9 +47,7 @@ export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
 
 /** The lock is granted while replication is cut, and a replica without it is then promoted. */
 export const losesLockInFailover = (story: Story): boolean =>
-  story.coverage.faultsMeetLiveLock !== false &&
-  hasFault(story, 'cutsReplication') &&
-  story.steps.some((step) => 'await' in step && step.await === 'promotion');
+  story.coverage.faultsMeetLiveLock !== false && hasFault(story, 'cutsReplication') && story.steps.some(awaitsPromotion);
 
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean => when.on === 'event' && when.type === type;
 

@@ -3,8 +3,8 @@ import { grantsNeeded } from '../../history/quorum.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import type { Begin } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
 import { faultsOf, hasTrials, type Story } from '../../model/scenario.ts';
-import { isSteered } from '../../model/service.ts';
 import type { TapControl } from '../../model/trap.ts';
 import { applicationStage } from '../application/application-stage.ts';
 import type { WorkAddresses } from '../application/work-addresses.ts';
@@ -39,9 +39,10 @@ export const openServiceRun = async (
   const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
   if (service.application) return applicationStage({ service, copies, history, witness, contenders, signal });
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
-  const steering = isSteered(service)
-    ? new Steering({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
-    : undefined;
+  const steering =
+    steeringOf(customLock.traits) === 'gates'
+      ? new Steering({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
+      : undefined;
   const close = (): void => {
     steering?.[Symbol.dispose]();
     witness[Symbol.dispose]();

@@ -1,9 +1,10 @@
 /** Rules for locks that promise something other than one holder. */
 import { contractInWords, hasOneHolder, MUTEX } from '../../../model/contract.ts';
-import { isSelfDriven } from '../../../model/custom-lock.ts';
+import { steeringOf } from '../../../model/lock-profile.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { faultsOf } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
+import { isAboutVotes } from '../../faults/target.ts';
 import { losesLockInFailover, namesContenders, nodesNamedIn, waitsFor } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
 
@@ -28,13 +29,13 @@ export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isRep
   if (workload.fenced) return objection('checks the fencing tokens of one holder after another');
   if (steps.some(({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined))
     return objection("watches the key of the lock's only holder");
-  if (lock.customLock && nodesNamedIn(story).some((name) => /\bvotes?\b/.test(name)))
+  if (lock.customLock && nodesNamedIn(story).some(isAboutVotes))
     return objection("must know which servers have the key of the lock's only holder");
   // A story whose faults need not meet a holder, such as a hunt's, also tests a semaphore that is not full.
   const isAimed = namesContenders(story) && (story.coverage.faultsMeetLiveLock !== false || story.needs !== undefined);
   // Companions follow one holder at a time.
   const canFill = steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;
-  if (permits > 1 && !workload.contract && !isSelfDriven(lock.customLock?.traits) && isAimed && !canFill)
+  if (permits > 1 && !workload.contract && steeringOf(lock.customLock?.traits) === 'orders' && isAimed && !canFill)
     return objection('needs each of its holders to keep the others out');
   return undefined;
 };

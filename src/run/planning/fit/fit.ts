@@ -6,7 +6,8 @@
 import { UsageError } from '../../../model/errors.ts';
 import { hasUnsupportedFault, supportedByServers } from './abilities.ts';
 import { suitableForContract } from './contract.ts';
-import { suitableForCustomLock, suitableForLock, supportedByAskers } from './lock.ts';
+import { suitableForLock, supportedByAskers } from './lock.ts';
+import { needsMetByCustomLock } from './needs.ts';
 import type { Candidate, Rule } from './rule.ts';
 import { possibleOnUsersServers, possibleWithServerCount, safeOnExternalServers } from './servers.ts';
 
@@ -15,7 +16,7 @@ const RULES = [
   possibleWithServerCount,
   possibleOnUsersServers,
   suitableForContract,
-  suitableForCustomLock,
+  needsMetByCustomLock,
   suitableForLock,
   supportedByAskers,
   supportedByServers,

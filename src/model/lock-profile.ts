@@ -1,0 +1,103 @@
+/**
+ * What a custom lock is known to do, and how the test can steer it. The preflight stores what it saw as traits. This is the one place that draws
+ * conclusions from them, so it does not matter to a story whether a server showed a fact or an experiment measured it.
+ */
+import { type CustomLock, fixedLease, hasLease, type LockTraits } from './custom-lock.ts';
+import { type Witness, witnessOf } from './service.ts';
+import type { Millis } from './time.ts';
+import { ARRANGEMENTS, can } from './topology.ts';
+
+/**
+ * - `orders`: each contender waits for an order before it asks for the lock, and before it leaves. Modules, and programs that print `try`.
+ * - `gates`: a service whose lock is known. The test withholds its load or its requests, and keeps a holder inside with SIGSTOP.
+ * - `work-address`: an application. The test keeps a holder inside by not answering its call, and has no say in who asks.
+ * - `none`: the test only starts the copies, as with the workers of a job queue.
+ */
+export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
+
+/** A built-in lock has no traits, and takes orders. */
+export const steeringOf = (traits: LockTraits | undefined): Steering => {
+  if (traits?.jobDuration === undefined) return 'orders';
+  if (traits.service?.busiestKey !== undefined) return 'gates';
+  return traits.service?.callsWork ? 'work-address' : 'none';
+};
+
+/** `on-demand`: the test extends the lease. `unknown`: no hold has been long enough, and the servers would show a renewal during a run. */
+export type Renewal = 'by-itself' | 'on-demand' | 'unknown' | 'none';
+
+export interface LockProfile {
+  readonly steering: Steering;
+  /** How long its own work takes. Zero if it takes orders, since the story then decides that. */
+  readonly usualHold: Millis;
+  /** What shows the holds of a service. Undefined if the lock reports them itself. */
+  readonly witness: Witness | undefined;
+  /** Its copies stop asking for the lock when the test wants them to. */
+  readonly fallsIdle: boolean;
+  /** It runs in the contender's own process, as a module does. */
+  readonly isInProcess: boolean;
+
+  /** The lock ends by itself after some time. */
+  readonly hasLease: boolean;
+  /** Undefined if it has no lease, or takes the one that a story asks for. */
+  readonly fixedLease: Millis | undefined;
+  /** The end of the lease is in the key's value, so the key outlasts it. */
+  readonly leaseInValue: boolean;
+  /** How long the lock stays blocked after its session has ended. */
+  readonly delay: Millis;
+  readonly renewal: Renewal;
+
+  readonly givesUp: boolean;
+  readonly queues: boolean;
+  readonly waitsForReplicas: boolean;
+  /** It enters only when its key would survive a crash. */
+  readonly waitsUntilDurable: boolean;
+  readonly staysWhenFree: boolean;
+
+  /** The test can read its servers. Otherwise all that is known of its lease comes from timing a takeover. */
+  readonly isObserved: boolean;
+  /** The test knows which key the contenders compete for. */
+  readonly hasKnownKey: boolean;
+  /** One server grants the lock, and a majority then has its key. */
+  readonly isGrantedByLeader: boolean;
+  /** While its server is dead, a request fails at once. Clients of other servers wait, or exit. */
+  readonly failsFast: boolean;
+  /** Its servers replace their primary on request. */
+  readonly canHandOver: boolean;
+}
+
+const renewalOf = ({ on, traits }: CustomLock): Renewal => {
+  if (traits.renews) return 'by-itself';
+  if (traits.extends) return 'on-demand';
+  return can(on, 'protocol') && hasLease(traits) && steeringOf(traits) === 'orders' ? 'unknown' : 'none';
+};
+
+export const profileOf = (customLock: CustomLock): LockProfile => {
+  const { source, on, traits } = customLock;
+  const { service } = traits;
+  const { grants, needs } = ARRANGEMENTS[on];
+  const steering = steeringOf(traits);
+  return {
+    steering,
+    usualHold: traits.jobDuration ?? 0,
+    witness: service && witnessOf(service),
+    fallsIdle: steering === 'orders' || service?.hasOwnWork === false,
+    isInProcess: source.kind === 'module',
+    hasLease: hasLease(traits),
+    fixedLease: fixedLease(traits),
+    leaseInValue: traits.leaseInValue === true,
+    delay: traits.delay ?? 0,
+    renewal: renewalOf(customLock),
+    givesUp: traits.givesUp === true,
+    // The preflight does not fill a semaphore, so it sees none of its waiters.
+    queues: traits.queues === true || traits.contract?.permits !== undefined,
+    waitsForReplicas: traits.waitsForReplicas === true,
+    // Without replicas, WAIT protects nothing.
+    waitsUntilDurable: traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication')),
+    staysWhenFree: traits.staysWhenFree === true,
+    isObserved: can(on, 'protocol'),
+    hasKnownKey: steering === 'orders' || (steering === 'gates' && service?.locks !== undefined),
+    isGrantedByLeader: grants === 'one' && needs === 'majority',
+    failsFast: can(on, 'redis'),
+    canHandOver: can(on, 'handover'),
+  };
+};
