@@ -2,8 +2,7 @@
 import { isIP } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import type { Address } from '../../../../model/topology.ts';
-import { ReplyRewriter } from './resp.ts';
-import { translate } from './translate.ts';
+import { addressTranslator } from './translate.ts';
 
 const LINKS: Readonly<Record<string, Address>> = {
   'redis-6:6406': { host: '127.0.0.1', port: 41_006 },
@@ -48,15 +47,30 @@ const REPLIES = [
 
 describe('a reply', () => {
   it.each(REPLIES)('%j gets the addresses of our links', (reply, wanted) => {
-    expect(new ReplyRewriter((texts) => translate(texts, mapAddress)).push(Buffer.from(reply)).toString()).toBe(wanted);
+    expect(addressTranslator(mapAddress)()(Buffer.from(reply)).toString()).toBe(wanted);
+  });
+
+  it('keeps long and binary strings beside an address', () => {
+    const other = '\xff\xc3\xa9\x80'.repeat(100_000);
+    const reply = Buffer.from(`*2\r\n$-1\r\n${array('redis-6', '6406', other)}`, 'latin1');
+    const translate = addressTranslator(mapAddress)();
+    const out = Buffer.concat([translate(reply.subarray(0, 300_000)), translate(reply.subarray(300_000))]);
+    expect(out.toString('latin1') === `*2\r\n$-1\r\n${array('127.0.0.1', '41006', other)}`).toBe(true);
+  });
+
+  it('passes unchanged if it is no RESP', () => {
+    const translate = addressTranslator(mapAddress)();
+    expect(['HTTP/1.1 400', ' redis-6:6406'].map((text) => translate(Buffer.from(text)).toString()).join('')).toBe(
+      'HTTP/1.1 400 redis-6:6406',
+    );
   });
 
   it('is the same however the stream is split', () => {
     const all = Buffer.from(REPLIES.map(([reply]) => reply).join(''));
     const wanted = REPLIES.map(([, changed]) => changed).join('');
     for (let at = 0; at <= all.length; at += 1) {
-      const replies = new ReplyRewriter((texts) => translate(texts, mapAddress));
-      const out = Buffer.concat([replies.push(all.subarray(0, at)), replies.push(all.subarray(at))]);
+      const translate = addressTranslator(mapAddress)();
+      const out = Buffer.concat([translate(all.subarray(0, at)), translate(all.subarray(at))]);
       expect(out.toString(), `cut at ${at}`).toBe(wanted);
     }
   });

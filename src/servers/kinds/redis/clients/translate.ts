@@ -1,6 +1,6 @@
 /** Replaces addresses in replies of sentinels and cluster nodes by the contender's links, for clients without an address map. */
 import type { Address } from '../../../../model/topology.ts';
-import { ReplyRewriter } from './resp.ts';
+import { encodeValue, type RespPiece, RespReader, type RespValue } from '../tap/resp-reader.ts';
 
 /** The link to use for an announced `host:port`. */
 export type AddressMapper = (host: string, port: string) => Address | undefined;
@@ -25,7 +25,7 @@ const portOf = (texts: readonly string[], at: number, mapAddress: AddressMapper)
 };
 
 /** Translates all strings of one reply. */
-export const translate = (texts: readonly string[], mapAddress: AddressMapper): readonly string[] => {
+const translate = (texts: readonly string[], mapAddress: AddressMapper): readonly string[] => {
   const changed = [...texts];
   for (const [at, host] of texts.entries()) {
     const port = portOf(texts, at, mapAddress);
@@ -42,8 +42,30 @@ export const translate = (texts: readonly string[], mapAddress: AddressMapper): 
   return changed;
 };
 
-/** Creates a translator for each connection, which takes the server's data in pieces. */
+const allTextsOf = ({ text, items }: RespValue): string[] => items?.flatMap(allTextsOf) ?? (text === undefined ? [] : [text]);
+
+const withTexts = (value: RespValue, texts: Iterator<string>): RespValue => {
+  if (value.items) return { ...value, items: value.items.map((item) => withTexts(item, texts)) };
+  return value.text === undefined ? value : { ...value, text: texts.next().value };
+};
+
+const translateReply = ({ value, bytes }: RespPiece, mapAddress: AddressMapper): Buffer => {
+  const texts = value ? allTextsOf(value) : [];
+  const translated = translate(texts, mapAddress);
+  if (!value || translated.every((text, at) => text === texts[at])) return bytes;
+  return Buffer.from(encodeValue(withTexts(value, translated.values())), 'latin1');
+};
+
+/** Creates a translator for each connection, which takes the server's data in pieces. Data that is no RESP passes unchanged. */
 export const addressTranslator = (mapAddress: AddressMapper) => (): ((chunk: Buffer) => Buffer) => {
-  const replies = new ReplyRewriter((texts) => translate(texts, mapAddress));
-  return (chunk) => replies.push(chunk);
+  let reader: RespReader | undefined = new RespReader('server', { lossless: true });
+  return (chunk) => {
+    try {
+      return reader ? Buffer.concat(reader.push(chunk).map((reply) => translateReply(reply, mapAddress))) : chunk;
+    } catch {
+      const unread = reader?.unread() ?? chunk;
+      reader = undefined;
+      return unread;
+    }
+  };
 };

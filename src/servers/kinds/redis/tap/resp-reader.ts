@@ -28,6 +28,8 @@ export interface RespReaderOptions {
   /** Later items of a list are left out. */
   readonly mostItems?: number;
   readonly status?: StatusReader;
+  /** For messages that are written again: nothing is cut short or handed over early, and each character of a text is one byte. */
+  readonly lossless?: true;
 }
 
 interface OpenList {
@@ -49,6 +51,13 @@ const INLINE_WORD = /"((?:\\.|[^"\\])*)"|'([^']*)'|\S+/g;
 
 export const encodeCommand = (...words: readonly string[]): Buffer =>
   Buffer.from(`*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`);
+
+/** The inverse of a lossless reader, except that attributes are left out. */
+export const encodeValue = ({ kind, text, items }: RespValue): string => {
+  if (items) return `${kind}${MAPS.includes(kind) ? items.length / 2 : items.length}\r\n${items.map(encodeValue).join('')}`;
+  if (LINES.includes(kind)) return `${kind}${text ?? ''}\r\n`;
+  return text === undefined ? `${kind}-1\r\n` : `${kind}${text.length}\r\n${text}\r\n`;
+};
 
 export const isError = ({ kind }: RespValue): boolean => kind === '-' || kind === '!';
 
@@ -110,7 +119,7 @@ export class RespReader {
     if (from > 0) [this.#held, this.#heldLength] = [from < chunk.length ? [chunk.subarray(from)] : [], 0];
     // It goes on counting after a piece, so the rest of a long message is not held.
     this.#heldLength += chunk.length - from;
-    if (this.#heldLength > MOST_HELD) pieces.push({ bytes: this.unread() });
+    if (this.#heldLength > MOST_HELD && !this.#options.lossless) pieces.push({ bytes: this.unread() });
     return pieces;
   }
 
@@ -121,7 +130,7 @@ export class RespReader {
 
   /** The usual case: a short string that this chunk has from its beginning to its end. */
   #wholeString(chunk: Buffer): RespValue | undefined {
-    if (this.#kind !== undefined || chunk[this.#at] !== DOLLAR || this.#lists.length === 0) return undefined;
+    if (this.#kind !== undefined || chunk[this.#at] !== DOLLAR || this.#lists.length === 0 || this.#options.lossless) return undefined;
     let [at, size] = [this.#at + 1, 0];
     for (let byte = chunk[at] ?? 0; byte >= ZERO && byte <= NINE; byte = chunk[++at] ?? 0) size = 10 * size + byte - ZERO;
     const end = at + 2 + size;
@@ -136,7 +145,8 @@ export class RespReader {
   }
 
   #takeText(): string {
-    const text = textOf(joined(this.#kept));
+    const bytes = joined(this.#kept);
+    const text = this.#options.lossless ? bytes.toString('latin1') : textOf(bytes);
     this.#kept = [];
     this.#kind = undefined;
     return text;
@@ -182,7 +192,7 @@ export class RespReader {
     if (!/^\d+$/.test(line)) throw new Error('a length must be a number');
     const size = Number(line);
     if (BULKS.includes(kind)) {
-      const room = size > LONGEST_STRING ? roomAfter(this.#lists[0]?.items ?? []) : size;
+      const room = size > LONGEST_STRING && !this.#options.lossless ? roomAfter(this.#lists[0]?.items ?? []) : size;
       [this.#kind, this.#missing, this.#room] = [kind, size + 2, Math.min(size, room)];
     } else if (size === 0) return { kind, items: [] };
     else this.#lists.push({ kind, items: [], missing: MAPS.includes(kind) ? 2 * size : size });
