@@ -61,7 +61,7 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ],
   ['not tested: clock-jump was not selected', 'clock-jump', [passed('baseline')]],
   ['not tested: needs --on sentinel', 'failover', [passed('baseline')]],
-  ['not tested: needs --on etcd', 'failover', [passed('baseline', { topology: 'etcd-single' })]],
+  ['not tested: needs the scenario failover with --on etcd', 'failover', [passed('baseline', { topology: 'etcd-single' })]],
   [
     'not tested: no built-in scenario asks this on Kubernetes, but a scenario file of yours can',
     'clock-jump',

@@ -125,8 +125,10 @@ interface Command {
 /** Where a built-in scenario asks the question, since none does on the servers of these runs. */
 const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): string => {
   const used = TOPOLOGY_KINDS.filter((kind) => runs.some(({ result }) => result.topology === kind));
-  const asks = (kind: string): boolean => builtInQuestionsOn([kind]).some(({ question, mild }) => question === id && !mild);
-  const other = TOPOLOGY_KINDS.find((kind) => asks(kind) && used.some((one) => isSameKindOfServer(kind, one)));
+  const askedOn = (kind: string) => builtInQuestionsOn([kind]).find(({ question, mild }) => question === id && !mild);
+  const other = TOPOLOGY_KINDS.find((kind) => askedOn(kind) && used.some((one) => isSameKindOfServer(kind, one)));
+  // With `--on etcd` the selected scenarios may all have run on one etcd, so the option alone may not be what is missing.
+  if (other && used.some((one) => one === `${other}-single`)) return `needs the scenario ${askedOn(other)?.scenario} with --on ${other}`;
   if (other) return `needs --on ${other}`;
   return `no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`;
 };

@@ -6,6 +6,7 @@ import { wherever } from '../../model/scenario.ts';
 import { chooseStory } from './choose-story.ts';
 import { customLockDefinition } from './custom-lock-definition.ts';
 import { findByName } from './find-by-name.ts';
+import { planRun } from './plan-run.ts';
 
 it('offers a story on all servers that have each of its abilities', () => {
   expect(Object.keys(wherever(['consensus'], stoppedHolder))).toEqual(['etcd', 'zookeeper', 'consul']);
@@ -17,6 +18,14 @@ it('names the ability that the servers of a custom lock lack', () => {
   const lock = customLockDefinition({ source: { kind: 'program', command: ['./mine'] }, on: 'single', traits });
   const hint = 'failover has a replication fault, and one Redis does not replicate. Use --on sentinel.';
   expect(() => chooseStory(failover, lock, undefined)).toThrow(expect.objectContaining({ hint }));
+});
+
+it.each(['fenced-holder', 'clock-jump-minority'])('offers no built-in locks in place of a custom lock that %s does not fit', (name) => {
+  const traits = { word: 'orders', key: 'orders', extends: false, sameValue: false, fenced: false };
+  const lock = customLockDefinition({ source: { kind: 'program', command: ['./mine'] }, on: 'postgresql', traits });
+  expect(() => planRun(findByName('scenario', name, SCENARIOS), lock, { lockOptions: {} }, 'seed')).toThrow(
+    expect.objectContaining({ hint: expect.not.stringContaining('redlock') }),
+  );
 });
 
 it.each([

@@ -23,14 +23,15 @@ const anyOf = (topologies: readonly string[]): string => topologies.map(topology
 const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition): TopologyKind[] =>
   customLock ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKindOfServer(kind, customLock.on)) : [];
 
-/** What the servers of a custom lock lack for the scenario and which to use instead, or else the built-in locks that fit it. */
+/** For a built-in lock, the built-in locks that fit the scenario. For a custom lock, what its servers lack, and which to use instead. */
 const hintFor = ({ name, stories }: Scenario, lock: LockDefinition, nearest: TopologyKind | undefined): string => {
   const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
   if (fitting.length === 0) return OWN_SERVERS_HINT;
   const topology = lock.customLock?.on;
-  const [objection] = topology ? Object.values(stories).flatMap((story) => supportedByServers({ story, topology, lock }) ?? []) : [];
+  if (!topology) return `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`;
+  const [objection] = Object.values(stories).flatMap((story) => supportedByServers({ story, topology, lock }) ?? []);
   if (nearest) return `${objection ? `${name} ${objection.why}. ` : ''}Use --on ${nearest}.`;
-  return objection ? `${name} ${objection.why}.` : `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`;
+  return objection ? `${name} ${objection.why}.` : 'A scenario file of yours can tell the same story on these servers.';
 };
 
 /** `externalServers`: how many the user named with `--own-redis`. @throws UsageError if there are no such servers */

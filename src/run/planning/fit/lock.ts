@@ -17,7 +17,12 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
     };
   if (story.workload.fenced && !lock.fenced) {
     const fenced = SOUND_LOCKS.filter((one) => one.fenced).map(({ name }) => name);
-    return { why: `checks fencing tokens, and the lock ${lock.name} gives no fencing token`, hint: `Locks that do: ${fenced.join(', ')}.` };
+    return {
+      why: `checks fencing tokens, and the lock ${lock.name} gives no fencing token`,
+      hint: lock.customLock
+        ? "A program prints it as `enter KEY fencing=12`, and a module's `tell` returns it."
+        : `Locks that do: ${fenced.join(', ')}.`,
+    };
   }
   const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
   if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
