@@ -102,6 +102,8 @@ export type Trigger =
   | { readonly on: 'key'; readonly nodes: NodeSelector; readonly state: 'present' | 'absent' }
   /** This long after the contenders began to compete. */
   | { readonly on: 'time'; readonly at: Millis }
+  /** So long before the next period of `--once-per` begins. */
+  | { readonly on: 'period'; readonly before: Millis }
   /** So long after the preceding step, drawn from the seed. */
   | { readonly on: 'chance'; readonly between: Range };
 

@@ -84,6 +84,8 @@ export const momentInWords = (when: Trigger): string => {
       return `when ${keyInWords(when)}`;
     case 'time':
       return `${timeInWords(when.at)} after the start`;
+    case 'period':
+      return `${timeInWords(when.before)} before the next period`;
     case 'chance':
       return `${rangeInWords(when.between)} later, drawn from the seed`;
   }
@@ -112,6 +114,8 @@ export const progressOfStep = (step: Step): string => {
       return `waiting until ${keyInWords(when)}`;
     case 'time':
       return `waiting until ${momentInWords(when)}`;
+    case 'period':
+      return 'waiting for the next period';
     case 'chance':
       return 'waiting for a random moment';
   }

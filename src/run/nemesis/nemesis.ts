@@ -5,6 +5,7 @@
  * A step may detain a holder: that contender stays in the critical section, so that the fault hits a lock in use.
  */
 
+import { RunPeriods } from '../../history/run-periods.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
@@ -206,7 +207,7 @@ export class Nemesis {
 
   /** @returns the event that triggered the step; undefined if the step begins without an event; `missed` if the story ends here */
   async #awaitTrigger(step: Step, start: Nanos): Promise<HistoryEvent | undefined | 'missed'> {
-    const { log, onWait, signal, watch, story, key } = this.#options;
+    const { log, onWait, signal, watch, story, key, begin } = this.#options;
     onWait(step);
     const context = {
       ...this.#faultContext,
@@ -215,6 +216,7 @@ export class Nemesis {
       heldKey: this.#heldKey,
       askers: askerNames(story.workload),
       start,
+      periods: begin.contract?.oncePer && new RunPeriods(begin.contract.oncePer, begin),
       ttl: story.workload.ttl,
       earlyExits: this.#earlyExits,
       atGate: this.#acquireGates.waiting,

@@ -1,5 +1,6 @@
 /** Waits for the trigger of a step. */
 
+import type { RunPeriods } from '../../history/run-periods.ts';
 import { TAP } from '../../model/conversation.ts';
 import { pause, until } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -22,6 +23,8 @@ export interface TriggerContext extends FaultContext {
   readonly askers?: readonly string[];
   /** When the workload started. */
   readonly start: Nanos;
+  /** Absent unless the work is due once in each period. */
+  readonly periods?: RunPeriods | undefined;
   /** Contenders that wait at their acquire gate. */
   readonly atGate: ReadonlySet<string>;
   /** The `exit` of each contender that has one attempt, and has ended that hold by itself. No later one will come. */
@@ -102,6 +105,12 @@ export const waitFor = async (trigger: Trigger, limit: Millis, context: TriggerC
     case 'time':
       await pauseUntil(context.start + nanos(trigger.at), context);
       return undefined;
+    case 'period': {
+      const { periods } = context;
+      const lead = nanos(trigger.before);
+      if (periods) await pauseUntil(periods.startOf(periods.numberAt(clock.now() + lead) + 1) - lead, context);
+      return undefined;
+    }
     case 'chance':
       await pauseUntil(clock.now() + nanos(draw(random, trigger.between)), context);
       return undefined;

@@ -31,12 +31,18 @@ it.each(['sentinel', 'postgresql', 'etcd', 'independent'] as const)('asks all ei
   expect(questionsOf(QUEUE, on).size).toBe(8);
 });
 
+const SCHEDULED: Application = { ...QUEUE, lease: undefined, renews: false, interval: 60_000, period: 60_000 };
+
+it.each(['sentinel', 'postgresql'] as const)('asks a scheduled job all eight questions on %s', (on) => {
+  expect(questionsOf(SCHEDULED, on).size).toBe(8);
+});
+
 it('asks a lock without a lease all but one', () => {
   expect(questionsOf({ ...QUEUE, lease: undefined, takeover: 200 }, 'postgresql').size).toBe(7);
 });
 
 it('writes stories that a replay can read', () => {
-  const variants = [QUEUE, { ...QUEUE, worksOnce: true as const }, { ...QUEUE, renews: false, takeover: null }];
+  const variants = [QUEUE, SCHEDULED, { ...QUEUE, worksOnce: true as const }, { ...QUEUE, renews: false, takeover: null }];
   for (const { name, story } of variants.flatMap((application) => storiesOf(application, 'sentinel'))) {
     const stored = JSON.parse(
       JSON.stringify({ name, sentence: name, story: name, sources: [], locks: ['app'], stories: { sentinel: story } }),

@@ -2,77 +2,35 @@
  * The stories for an application. Its copies work as they please, so each story waits for any holder, keeps it inside, and injects a fault. Then it
  * watches whether another copy enters. All times follow from what the preflight has measured.
  */
-import {
-  type Application,
-  certainLeaseOf,
-  endsWithHolder,
-  longWorkOf,
-  patienceOf,
-  TAKEOVER_LIMIT,
-  USUAL_WORK,
-} from '../../model/application.ts';
+import { type Application, endsWithHolder, longWorkOf, patienceOf, TAKEOVER_LIMIT, USUAL_WORK } from '../../model/application.ts';
 import { type Expectation, holds, mayViolate, violates } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../model/scenario.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
+import {
+  type Around,
+  keep,
+  LATE_REQUEST,
+  LATE_TIMER,
+  linger,
+  NOW,
+  onHolder,
+  RIVAL_ENTERS,
+  SLACK,
+  safeStayOf,
+  story,
+  undisturbed,
+  watch,
+  withLateCopies,
+} from './application-steps.ts';
 
 /** @returns the reason if the application cannot be asked this, and undefined if the story is for other servers */
 type ForApplication = (application: Application, topology: TopologyKind) => Story | string | undefined;
 
-/** Covers the start of a copy that the story does not wait for, and the proof of a fault. */
-const SLACK = 30_000;
 /** A holder that a log shows must work for this long, or it leaves before a rival can answer a fault of the servers. */
 const USEFUL_HOLD = 1_500;
-/** A longer period is not waited for a third time. */
-const SHORT_PERIOD = 10_000;
 
 const USE_WORK_ADDRESS = 'Let its work call $WORK_URL/KEY, so that the test can keep it inside';
-
-/** How long a holder may be kept without a fault. The test itself must neither outlast a lease that is not renewed, nor the client's timeout. */
-const safeStayOf = (application: Application): number => {
-  const { renews, hangsUpAfter = Number.POSITIVE_INFINITY, period } = application;
-  const stay = renews || period !== undefined ? patienceOf(application) : 0.9 * certainLeaseOf(application);
-  return Math.round(Math.min(stay, 0.8 * hangsUpAfter));
-};
-
-const NOW = { on: 'previous' } as const;
-const after = (time: number) => ({ on: 'previous', plus: time }) as const;
-const RIVAL_ENTERS = { on: 'event', type: 'enter', held: true } as const;
-const keep = (atMost: number) => ({ gate: 'exit', until: 'another-exit', atMost }) as const;
-
-/** A step that begins when any copy is inside. */
-const onHolder = (application: Application, name: string, atMost: number) =>
-  ({ name, when: { on: 'event', type: 'enter' }, limit: patienceOf(application) + SLACK, detain: keep(atMost) }) as const;
-
-/** Ends when a rival enters, or after `time`. */
-const watch = (time: number): Step => ({ name: 'rival', when: RIVAL_ENTERS, atLatest: time, let: [] });
-
-/** The overlap must last long enough for a log to show it. */
-const linger: Step = { name: 'beside', when: after(600), let: [] };
-
-interface Telling {
-  readonly steps: readonly Step[];
-  readonly expect: Expectation;
-  /** The work must go on before the faults are healed. */
-  readonly unhealed?: true;
-  /** The steps whose faults must meet a holder. Default: all. */
-  readonly meeting?: readonly string[];
-  readonly copies?: number;
-}
-
-const story = (application: Application, { steps, expect, unhealed, meeting, copies = 2 }: Telling): Story => {
-  const { lease = certainLeaseOf(application), period, interval, worksOnce, isLeader, longestHold } = application;
-  // A leader's log shows no further grant, and neither does work that is done only once.
-  const isLast = worksOnce || (isLeader && !application.callsWork) || (period ?? interval) > SHORT_PERIOD;
-  const hold = Number.isFinite(longestHold) ? Math.min(longestHold, lease) : USUAL_WORK;
-  return {
-    workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
-    steps,
-    recovery: { grants: isLast ? 0 : 2, within: TAKEOVER_LIMIT + 2 * interval, ...(unhealed && { unhealed }) },
-    coverage: { faultsMeetLiveLock: meeting ?? true },
-    expect,
-  };
-};
 
 /** Why its holder cannot be kept for this long; undefined if it can. */
 const cannotStay = ({ longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application, time: number): string | undefined => {
@@ -133,18 +91,6 @@ const cutOffHolder: ForApplication = (application) =>
 
 const ENDS_WITH_CONNECTION = violates('mutual-exclusion', 'a lock that belongs to a connection ends with it');
 
-/** The holder stays through a fault that is not to end its lock. `before` and `sequel` are the steps around that fault. */
-const undisturbed = (
-  application: Application,
-  fault: Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for?: number },
-  { before = [], sequel = [], ...telling }: Omit<Telling, 'steps'> & { before?: readonly Step[]; sequel?: readonly Step[] },
-): Story => {
-  const stay = safeStayOf(application);
-  const atMost = application.renews && !application.hangsUpAfter ? stay + 2 * SLACK : stay;
-  const steps = [...before, { ...onHolder(application, fault.name, atMost), ...fault }, ...sequel, watch(stay), linger];
-  return story(application, { steps, meeting: [fault.name], ...telling });
-};
-
 const lostConnection: ForApplication = (application) =>
   cannotStay(application, USEFUL_HOLD) ??
   undisturbed(
@@ -154,6 +100,8 @@ const lostConnection: ForApplication = (application) =>
   );
 
 const latency: ForApplication = (application) => {
+  if (application.period !== undefined)
+    return withLateCopies(application, { late: [LATE_REQUEST] }, { expect: holds('the lock of a period outlasts its job') });
   const slow = { name: 'slow', inject: { kind: 'latency', nodes: 'all', latency: 100, jitter: 40, direction: 'both' } } as const;
   const stay = safeStayOf(application);
   const steps = [{ ...slow, when: NOW }, { ...onHolder(application, 'inside', stay), let: [] }, watch(stay)];
@@ -185,18 +133,21 @@ const delayedRelease: ForApplication = (application) => {
 const afterLossOfServer = (topology: TopologyKind, why: string, fails: typeof mayViolate = violates): Expectation =>
   /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology) ? holds('the servers keep their locks on disk') : fails('mutual-exclusion', why);
 
-/** A lost lock repeats scheduled work only if a copy asks later in the same period. */
-const cannotShowLoss = (application: Application): string | undefined =>
-  application.period === undefined
-    ? cannotStay(application, USEFUL_HOLD)
-    : 'needs a copy that asks late in a period, and all timers fire together. Leave out --once-per to test the lock as a mutex';
+/** A fault of the servers meets a holder. If work is due once in a period, it comes between the job and the copies that ask late. */
+const onServers = (application: Application, fault: { name: string; inject: FaultSpec }, around: Around): Story | string => {
+  if (application.period === undefined) return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, fault, around);
+  // A pause may repeat a job by itself. Where the servers keep their locks, they would get the blame for that.
+  if (around.expect.kind !== 'violations') return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
+  const mayRepeat = mayViolate(['once-per', 'mutual-exclusion'], 'the servers have lost the lock of the period');
+  return withLateCopies(application, { late: [LATE_REQUEST, LATE_TIMER], fault }, { ...around, expect: mayRepeat });
+};
 
 const crashRestart: ForApplication = (application, topology) => {
   const nodes = can(topology, 'succession') ? 'primary' : 'all';
   const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
   const expect = keepsRows ? holds('PostgreSQL keeps its rows') : afterLossOfServer(topology, 'the server restarted without the lock');
   const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
-  return cannotShowLoss(application) ?? undisturbed(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect });
+  return onServers(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect });
 };
 
 const failover: ForApplication = (application, topology) => {
@@ -211,7 +162,7 @@ const failover: ForApplication = (application, topology) => {
   const expect = isRedlock ? holds('a majority still has the key') : afterLossOfServer(topology, 'the promoted replica lacks the lock');
   const crash = { name: 'crash', inject: { kind: 'kill', nodes: isRedlock ? 'minority' : 'primary' } } as const;
   const before = replicates && !application.worksOnce ? [cut] : [];
-  return cannotShowLoss(application) ?? undisturbed(application, crash, { before, sequel, expect, unhealed: true });
+  return onServers(application, crash, { before, sequel, expect, unhealed: true });
 };
 
 const clockJump: ForApplication = (application, topology) => {
@@ -220,7 +171,7 @@ const clockJump: ForApplication = (application, topology) => {
   const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by: 60_000 } } as const;
   // A holder may renew a lease that has just ended before a rival asks, so one pass says little.
   const expect = afterLossOfServer(topology, "a lease ends by the server's wall clock", application.renews ? mayViolate : violates);
-  return cannotShowLoss(application) ?? undisturbed(application, jump, { expect, unhealed: true });
+  return onServers(application, jump, { expect, unhealed: true });
 };
 
 /** By the name of their scenario. */

@@ -118,6 +118,9 @@ const trigger = z
     z
       .strictObject({ on: z.literal('time'), at: millis.describe('Milliseconds.') })
       .describe('A fixed time after the contenders began to compete.'),
+    z
+      .strictObject({ on: z.literal('period'), before: millis.describe('Milliseconds.') })
+      .describe('A fixed time before the next period of --once-per begins.'),
     z.strictObject({ on: z.literal('chance'), between: range }).describe('A random time after the previous step, drawn from the seed.'),
   ])
   .meta({ id: 'when' });
