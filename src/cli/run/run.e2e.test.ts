@@ -22,7 +22,10 @@ describe.each(MODES)('run in %s mode', (mode) => {
     // All comes out as expected, so nothing is kept.
     const flags = ['--infra', mode, '--jobs', '1', '--retries', '0', '--json', '--keep', 'on-failure'];
     using command = new RunningCommand(['run', '-s', 'failover', '-l', 'sentinel,redlock', ...flags]);
-    const { code, stdout } = await command.finished;
+    const { code, stdout, stderr } = await command.finished;
+    // An inconclusive run keeps its servers, which would fail the tests after this one.
+    const kept = [...stderr.matchAll(/redlock-chaos down (\S+)/g)].map(([, project = '']) => project);
+    for (const project of kept) await redlockChaos('down', project);
     const [sentinel, redlock] = runsOf(stdout);
     expectRun(sentinel, { lock: 'sentinel', verdict: 'violated', asExpected: true, exitCode: 0, infra: mode, doubts: [] });
     expect(sentinel?.checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0]).toMatchObject({
@@ -33,7 +36,7 @@ describe.each(MODES)('run in %s mode', (mode) => {
     expect(sentinel?.outcome.join(' ')).toMatch(/so the key never reached redis-[78]\. .*redis-[78] became the primary without the key/);
     expectRun(redlock, { lock: 'redlock', verdict: 'holds', asExpected: true, doubts: [] });
     expect(redlock?.checks.find(({ name }) => name === 'coverage')?.values).toMatchObject({ faults: 1, met: 1 });
-    expect(code).toBe(0);
+    expect({ code, kept }).toEqual({ code: 0, kept: [] });
     for (const run of [sentinel, redlock]) {
       const folder = run?.folder ?? '';
       expect(JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))).toEqual(run);
