@@ -6,12 +6,7 @@ import { LostSignal } from './availability/lost-signal.ts';
 import { Residue } from './availability/residue.ts';
 import { ThresholdsCheck } from './availability/thresholds.ts';
 import type { Checker } from './checker.ts';
-import { ApplicationCoverage } from './coverage/application-coverage.ts';
 import { Coverage } from './coverage/coverage.ts';
-import { LateCopies } from './coverage/late-copies.ts';
-import { LostPeriod } from './coverage/lost-period.ts';
-import { PeriodCoverage } from './coverage/period-coverage.ts';
-import { WorkCoverage } from './coverage/work-coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
 import { ContinuityCheck } from './safety/continuity.ts';
 import { FencingCheck } from './safety/fencing.ts';
@@ -20,13 +15,6 @@ import { Headcount } from './safety/headcount.ts';
 import { LedgerCheck } from './safety/ledger.ts';
 import { OncePer } from './safety/once-per.ts';
 import { ReleaseCheck } from './safety/release.ts';
-
-const coverageOf = (run: RunState): Checker => {
-  const { begin, holds } = run;
-  if (holds.periods) return new PeriodCoverage(run, new LateCopies(holds.periods, begin.work === true), new LostPeriod(run, holds.periods));
-  if (begin.application && !begin.application.unkept) return new ApplicationCoverage(run);
-  return begin.work ? new WorkCoverage(run) : new Coverage(run);
-};
 
 export const createCheckers = (run: RunState): readonly Checker[] => [
   new MutualExclusion(run),
@@ -40,5 +28,5 @@ export const createCheckers = (run: RunState): readonly Checker[] => [
   new Liveness(run),
   new LostSignal(run),
   new ThresholdsCheck(run),
-  coverageOf(run),
+  new Coverage(run),
 ];

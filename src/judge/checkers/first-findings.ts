@@ -1,14 +1,14 @@
 /** Keeps the first hundred findings of a check and drops the rest. The check itself counts them all. */
 import type { Finding } from '../../model/verdict.ts';
 
-const MOST = 100;
+export const MOST_FINDINGS = 100;
 
 export class FirstFindings<F extends Finding = Finding> {
   readonly all: F[] = [];
 
   /** @returns the finding, unless it was dropped */
   add(finding: F): F | undefined {
-    if (this.all.length >= MOST) return undefined;
+    if (this.all.length >= MOST_FINDINGS) return undefined;
     this.all.push(finding);
     return finding;
   }

@@ -9,6 +9,9 @@ import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
+/** Idle workers that poll for work rarely enter right after an exit, and waiters for a permit nearly always do. */
+const PROMPT_SHARE_OF_WAITERS = 0.75;
+
 export class PolledRefusals {
   readonly #run: RunState;
   /** Undefined before the first hold, and null if the programs use several keys: a request need not show its key. */
@@ -57,6 +60,6 @@ export class PolledRefusals {
     this.#attempts.set(copy, attempts);
     // The threads of one copy may release and take every permit before the first `enter` is read.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);
-    return isWaiting && this.#promptEntries > 0.75 * this.#entries ? key : undefined;
+    return isWaiting && this.#promptEntries > PROMPT_SHARE_OF_WAITERS * this.#entries ? key : undefined;
   }
 }

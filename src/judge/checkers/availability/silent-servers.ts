@@ -1,6 +1,6 @@
 /**
  * Finds attempts that failed because servers without a fault did not answer in time. Either the machine was too slow or the lock's timeout is too short.
- * A history cannot tell these causes apart, so a timed-out attempt is no evidence of a standstill.
+ * A history cannot distinguish these causes, so a timed-out attempt is no evidence of a standstill.
  * A built-in lock reports its timeouts. A custom lock's timeout shows at the tap, as a connection that closes before the reply.
  */
 
@@ -8,9 +8,6 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
-
-/** At least this many of the latest attempts are remembered. */
-const ATTEMPTS_REMEMBERED = 10_000;
 
 const SILENCE = 'most attempts were not answered in time, by servers without a fault';
 const STARVATION = 'this machine was too busy to pass the requests on in time';
@@ -20,11 +17,6 @@ interface Sample {
   readonly at: Nanos;
   readonly dueToSilence: boolean;
 }
-
-const remember = (samples: Sample[], sample: Sample): void => {
-  samples.push(sample);
-  if (samples.length >= 2 * ATTEMPTS_REMEMBERED) samples.splice(0, ATTEMPTS_REMEMBERED);
-};
 
 const wereMostSilent = (samples: readonly Sample[], from: Nanos, to: Nanos): boolean => {
   const within = samples.filter(({ at }) => at >= from && at <= to);
@@ -65,7 +57,7 @@ export class SilentServers {
     const wasHit = (node: string): boolean =>
       faults.all.some((fault) => servers.hitBy(fault).includes(node) && fault.healedAt > (this.#heardAt.get(`${writer} ${node}`) ?? 0));
     const silent = answers.filter(({ node, said }) => said === 'timeout' && !wasHit(node));
-    remember(this.#attempts, { at, dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded });
+    this.#attempts.push({ at, dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded });
   }
 
   #settled(event: EventOf<'reply' | 'connection'>): void {
@@ -75,7 +67,7 @@ export class SilentServers {
     this.#pending.delete(event.connection);
     const isAbandoned = event.type === 'connection';
     if (isAbandoned && faults.all.some((fault) => fault.healedAt >= sentAt && servers.hitBy(fault).includes(event.node))) return;
-    remember(this.#requests, { at: event.at, dueToSilence: isAbandoned });
+    this.#requests.push({ at: event.at, dueToSilence: isAbandoned });
   }
 
   /** Why missing grants between `from` and `to` do not count; undefined if the servers were heard. */

@@ -1,5 +1,5 @@
 /**
- * Validity of a run of an application. Its requests cannot be told from its attempts, so a pass rests on time: a holder stayed inside through the
+ * Coverage of an application. Its requests cannot be distinguished from its attempts, so a pass rests on time: a holder stayed inside through the
  * faults, for long enough that a rival would have entered, and a rival was at the servers meanwhile.
  */
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -10,10 +10,11 @@ import { processOf } from '../../../model/life.ts';
 import { span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
-import type { CheckResult, CompleteCheckResult, Finding } from '../../../model/verdict.ts';
-import type { Checker, Handlers } from '../checker.ts';
-import { mustMeet, neverInjected } from './required-faults.ts';
-import { hasOverlap } from './service-keys.ts';
+import type { CheckResult } from '../../../model/verdict.ts';
+import type { Handlers } from '../checker.ts';
+import { hasCountingOverlap } from '../hold-findings.ts';
+import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, hasFailed } from './coverage-rule.ts';
+import { isPromptHandover } from './handovers.ts';
 
 const copyOf = ({ contender }: Hold): string => processOf(contender);
 
@@ -26,14 +27,40 @@ const meets = (fault: FaultSpan, hold: Hold): boolean => {
   return acts && (victims.length === 0 || victims.includes(copyOf(hold)));
 };
 
-export class ApplicationCoverage implements Checker {
-  readonly name = 'coverage' as const;
+/** The first hold of another copy that followed each hold on its key. */
+const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
+  const successors = new Map<Hold, Hold>();
+  // By key and copy: the holds that have no successor yet.
+  const waiting = new Map<string, Map<string, Set<Hold>>>();
+  for (const hold of holds) {
+    const ofKey = waiting.get(hold.key) ?? new Map<string, Set<Hold>>();
+    waiting.set(hold.key, ofKey);
+    for (const [copy, earlier] of ofKey) {
+      if (copy === copyOf(hold)) continue;
+      for (const one of earlier) if (one.endLine < hold.enterLine && earlier.delete(one)) successors.set(one, hold);
+    }
+    ofKey.set(copyOf(hold), (ofKey.get(copyOf(hold)) ?? new Set<Hold>()).add(hold));
+  }
+  return successors;
+};
+
+/** The hold that the run is about, and what happened around it. */
+interface TestedHold {
+  readonly hold: Hold;
+  readonly successors: ReadonlyMap<Hold, Hold>;
+  /** The faults that acted during the hold. */
+  readonly during: readonly FaultSpan[];
+  /** Those of them that singled out its copy. */
+  readonly own: readonly FaultSpan[];
+}
+
+export class ApplicationCoverage implements CoverageRule {
+  readonly target = 'a holder';
   readonly #run: RunState;
   /** A free lock was taken within this time. */
   readonly #interval: Nanos;
-  readonly #holds: Hold[] = [];
-  /** The hold that the story kept last. The run is about it. */
-  #kept: Hold | undefined;
+  /** The hold that the story detained last. The run is about it. */
+  #subject: Hold | undefined;
   /** Holds that ended without an answer of the test, or without a line in the log. */
   readonly #abandoned = new Set<number>();
   readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
@@ -44,11 +71,8 @@ export class ApplicationCoverage implements Checker {
   }
 
   readonly on: Handlers = {
-    opened: (hold) => {
-      this.#holds.push(hold);
-    },
     kept: ({ op }) => {
-      this.#kept = this.#holds.findLast((hold) => hold.op === op);
+      this.#subject = this.#run.holds.all.findLast((hold) => hold.op === op);
     },
     exit: ({ op, left }) => {
       if (left) this.#abandoned.add(op);
@@ -58,90 +82,96 @@ export class ApplicationCoverage implements Checker {
     },
   };
 
-  #successorOf(hold: Hold): Hold | undefined {
-    return this.#holds.find((other) => other.key === hold.key && other.enterLine > hold.endLine && copyOf(other) !== copyOf(hold));
+  outcomeOf(fault: FaultSpan): FaultOutcome {
+    const met = this.#run.holds.all.some((hold) => meets(fault, hold));
+    return { met, gap: met ? undefined : `"${fault.words}" met no copy at work.` };
   }
 
-  /** Why the subject proves nothing; undefined if it has tested the lock. */
-  #whyUntested(hold: Hold, before: readonly CheckResult[]): string | undefined {
-    const { begin, faults, servers, lock } = this.#run;
-    const copy = copyOf(hold);
-    const during = faults.all.filter(({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt);
-    const own = during.filter((fault) => victimsOf(fault).includes(copy));
-    if (own.some(({ kind }) => effectsOf(kind).killsContender)) {
-      const hasFailed = before.some(({ name, verdict }) => name === 'liveness' && verdict === 'fail');
-      return hasFailed || this.#successorOf(hold) ? undefined : `No other copy took over ${hold.key}, although other work went on.`;
-    }
-    // It has noticed the fault, and has given up its work.
-    const hasLeft = this.#endOf(hold) !== 'finished';
-    if (hasLeft && during.some(({ kind }) => !effectsOf(kind).delaysLinks && !effectsOf(kind).cutsReplication)) return undefined;
-
-    // To outlast the lease is the test of long work, and of a holder that is held up. Otherwise the test begins when the servers have settled.
-    const stalls = own.filter(({ kind }) => effectsOf(kind).stallsHolder);
-    const mustOutlast = begin.longWork === true || stalls.length > 0;
-    const settledAt = (fault: FaultSpan): Nanos =>
-      !stalls.includes(fault) && !effectsOf(fault.kind).delaysLinks && fault.healAt < hold.endAt ? fault.healAt : fault.provedAt;
-    const from = Math.max(hold.enterAt, servers.promotion?.at ?? 0, ...during.map(settledAt));
-    const needed = Math.max(this.#interval, mustOutlast ? (lock.session ?? lock.earliestExpiry) : 0);
-    const isHandedOver = !mustOutlast && begin.witness !== 'work' && during.every(({ kind }) => effectsOf(kind).delaysLinks);
-    if (
-      isHandedOver &&
-      this.#holds.some((one) => (this.#successorOf(one)?.enterAt ?? Number.POSITIVE_INFINITY) - one.endAt < (one.endAt - one.enterAt) / 2)
-    )
-      return undefined;
-    if (hold.endAt - from < needed) return this.#tooShortInWords(hold, from, needed, hasLeft);
-    const hasAsked = this.#replies.some((reply) => reply.copy !== copy && reply.at > from && reply.at < hold.endAt);
-    // A waiter that blocks on the server sends nothing. It shows itself when it takes over.
-    const hasWaited = this.#successorOf(hold) !== undefined && during.every(({ kind }) => !effectsOf(kind).silencesNode);
-    return hasAsked || hasWaited
+  /** Undefined if the hold has tested the lock. */
+  #whyUntested(hold: Hold, successors: ReadonlyMap<Hold, Hold>, before: readonly CheckResult[]): string | undefined {
+    if (hasCountingOverlap(before)) return undefined;
+    const during = this.#run.faults.all.filter(({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt);
+    const own = during.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
+    if (own.some(({ kind }) => effectsOf(kind).killsContender))
+      return hasFailed(before, 'liveness') || successors.has(hold)
+        ? undefined
+        : `No other copy took over ${hold.key}, although other work went on.`;
+    const tested = { hold, successors, during, own };
+    if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
+    const from = this.#testBeganAt(tested);
+    const { session, earliestExpiry } = this.#run.lock;
+    const needed = Math.max(this.#interval, this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0);
+    if (hold.endAt - from < needed) return this.#tooShortInWords(hold, from, needed);
+    return this.#hadRival(tested, from)
       ? undefined
-      : `No server answered another copy while ${copy} held ${hold.key}, so no rival had its chance.`;
+      : `No server answered another copy while ${copyOf(hold)} held ${hold.key}, so no rival had its chance.`;
   }
 
-  #tooShortInWords(hold: Hold, from: Nanos, needed: Nanos, hasLeft: boolean): string {
+  /** The holder noticed a fault, and gave up its work. No overlap can follow. */
+  #hasYielded({ hold, during }: TestedHold): boolean {
+    return this.#endOf(hold) !== 'finished' && during.some(({ kind }) => !effectsOf(kind).delaysLinks && !effectsOf(kind).cutsReplication);
+  }
+
+  /** Long work and a stalled holder test what happens when the lease ends. */
+  #mustOutlastLease({ own }: TestedHold): boolean {
+    return this.#run.begin.longWork === true || own.some(({ kind }) => effectsOf(kind).stallsHolder);
+  }
+
+  /** Without a work address, the test cannot keep a holder inside. Under latency at most, a rival that was waiting for any hold is test enough. */
+  #hasPromptHandover(tested: TestedHold): boolean {
+    if (this.#mustOutlastLease(tested) || this.#run.begin.witness === 'work') return false;
+    const isPrompt = ([hold, next]: [Hold, Hold]): boolean => isPromptHandover(hold.enterAt, hold.endAt, next.enterAt);
+    return tested.during.every(({ kind }) => effectsOf(kind).delaysLinks) && [...tested.successors].some(isPrompt);
+  }
+
+  /** A stall or latency tests the lock while it lasts. After any other fault, the test begins when the servers have settled. */
+  #testBeganAt({ hold, during, own }: TestedHold): Nanos {
+    const beginOf = (fault: FaultSpan): Nanos => {
+      const { stallsHolder, delaysLinks } = effectsOf(fault.kind);
+      return (stallsHolder && own.includes(fault)) || delaysLinks || fault.healAt >= hold.endAt ? fault.provedAt : fault.healAt;
+    };
+    return Math.max(hold.enterAt, this.#run.servers.promotion?.at ?? 0, ...during.map(beginOf));
+  }
+
+  #hadRival({ hold, successors, during }: TestedHold, from: Nanos): boolean {
+    const hasAsked = this.#replies.some(({ copy, at }) => copy !== copyOf(hold) && at > from && at < hold.endAt);
+    // A waiter that blocks on the server sends nothing. It shows itself when it takes over.
+    return hasAsked || (successors.has(hold) && during.every(({ kind }) => !effectsOf(kind).silencesNode));
+  }
+
+  #tooShortInWords(hold: Hold, from: Nanos, needed: Nanos): string {
     const { begin, faults } = this.#run;
     const stay =
       hold.endAt > from ? `${span(from, hold.endAt)}${faults.all.length > 0 ? ' after the fault' : ''}` : 'no longer than the fault';
     const remedy =
       begin.witness !== 'work'
         ? 'Let its work call $WORK_URL/KEY, so that the test can keep it inside.'
-        : hasLeft
+        : this.#endOf(hold) !== 'finished'
           ? 'Its client gave up the call to the work address: raise that timeout.'
           : 'Its lease is not renewed, so the test could not keep it longer: use a longer lease.';
     return `${copyOf(hold)} stayed inside for ${stay}, and a rival needs ${span(0, needed)} to enter. ${remedy}`;
   }
 
-  conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
-    const { begin, faults } = this.#run;
-    const required = faults.all.filter(({ step }) => mustMeet(begin.coverage, step));
-    const unmet = required.filter((fault) => !this.#holds.some((hold) => meets(fault, hold)));
-    const subject = this.#kept;
-    const untested = subject && !hasOverlap(before) ? this.#whyUntested(subject, before) : undefined;
-    const injected = required.map(({ step }) => step);
-    const missing = [
-      ...unmet.map(({ words }) => `"${words}" met no copy at work.`),
-      ...neverInjected(begin.coverage, injected).map((step) => `The fault of step "${step}" never came, and it was to meet a holder.`),
-    ];
-    if (missing.length === 0) missing.push(...(subject ? [untested ?? []].flat() : ['No holder was tested.']));
-    const successor = subject && this.#successorOf(subject);
-    const stay = subject ? subject.endAt - subject.enterAt : 0;
+  assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
+    const { all } = this.#run.holds;
+    const subject = this.#subject;
+    const successors = successorsIn(all);
+    const ofFaults = [...faults.gaps, ...faults.neverInjected];
+    const untested = subject ? this.#whyUntested(subject, successors, before) : 'No holder was tested.';
+    const gaps = ofFaults.length > 0 || untested === undefined ? ofFaults : [untested];
+    const successor = subject && successors.get(subject);
+    const length = subject ? subject.endAt - subject.enterAt : 0;
     return {
-      name: this.name,
-      verdict: missing.length > 0 ? 'inconclusive' : 'pass',
-      measured: { what: 'the tested holder was inside for', value: span(0, stay) },
+      measured: { what: 'the tested holder was inside for', value: span(0, length) },
       values: {
-        grants: this.#holds.length,
+        grants: all.length,
         attempts: null,
-        contended: Number(missing.length === 0),
-        faults: required.length,
-        met: required.length - unmet.length,
-        injected: faults.all.length,
-        lostUnmet: 0,
-        stayMillis: Math.round(millis(stay)),
+        contended: Number(gaps.length === 0),
+        stayMillis: Math.round(millis(length)),
         ...(subject && { holder: copyOf(subject), key: subject.key, end: this.#endOf(subject) }),
         ...(subject && successor && { takeoverMillis: Math.round(millis(successor.enterAt - subject.endAt)) }),
       },
-      findings: missing.map((text): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true })),
+      gaps,
     };
   }
 

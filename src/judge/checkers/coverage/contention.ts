@@ -1,13 +1,10 @@
 /** Whether other contenders held the key during an attempt to acquire it, and left no room for it. */
 
 import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
-
-const KEYS_REMEMBERED = 1_000;
 
 /** The last holder of a key, the last line of its hold, and the last line of any other contender's hold. */
 interface LastHolds {
@@ -21,8 +18,8 @@ export class Contention {
   readonly #contract: Contract;
   /** Each key's last blocking holds, separately for exclusive attempts and for readers. */
   readonly #lastHolds = {
-    exclusive: new RecentMap<string, LastHolds>(KEYS_REMEMBERED),
-    shared: new RecentMap<string, LastHolds>(KEYS_REMEMBERED),
+    exclusive: new Map<string, LastHolds>(),
+    shared: new Map<string, LastHolds>(),
   };
   /** Killed contenders whose death is not recorded yet. They may be dead from the `kill` line on. */
   readonly #killed = new Set<string>();
@@ -50,7 +47,7 @@ export class Contention {
     if (this.#contract.readWrite && !hold.shared) this.#remember(hold, this.#lastHolds.shared);
   }
 
-  #remember(hold: Hold, lastHolds: RecentMap<string, LastHolds>): void {
+  #remember(hold: Hold, lastHolds: Map<string, LastHolds>): void {
     const { key, contender } = hold;
     const line = this.#isKilled(hold) ? hold.certainLine : hold.endLine;
     const last = lastHolds.get(key);

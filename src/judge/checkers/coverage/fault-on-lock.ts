@@ -9,7 +9,8 @@ import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
 
-const HOLDS_REMEMBERED = 16;
+/** Each attempt is compared with the holds that the fault hit. An older hold's keys are gone, and comparing all would take quadratic time. */
+const HOLDS_COMPARED = 16;
 
 interface ServerAnswer {
   /** The node, or `EVERYWHERE` if the servers decide as one. */
@@ -95,7 +96,7 @@ export class FaultOnLock {
     const isHit = hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#concerns(hold.grant);
     if (this.#isTested || !(this.#leavesEnough || isHit)) return;
     this.#hitHolds.push({ hold, keys: new LeftoverKeys() });
-    const forgotten = this.#hitHolds.length > HOLDS_REMEMBERED ? this.#hitHolds.shift() : undefined;
+    const forgotten = this.#hitHolds.length > HOLDS_COMPARED ? this.#hitHolds.shift() : undefined;
     if (forgotten && this.#keptOut(forgotten)) this.#setTested();
   }
 

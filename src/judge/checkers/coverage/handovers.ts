@@ -2,13 +2,9 @@
  * Finds contention for a key among self-driven programs, which do not report their attempts. A copy that takes a key right after another copy has
  * left it was waiting for it. One that comes later proves nothing: it would have got a broken lock too.
  */
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-
-/** A key that comes again after so many others is no handover: nobody has waited for it. */
-const KEYS_REMEMBERED = 10_000;
 
 const FIRST_KEYS = 10;
 
@@ -19,8 +15,12 @@ export interface KeyHolders {
   last: { readonly copy: string; readonly enterAt: Nanos; exitAt: Nanos | undefined } | undefined;
 }
 
+/** Whether the next holder came so soon, for the length of the hold, that it must have been waiting. */
+export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nanos): boolean =>
+  nextEnterAt - exitAt < (exitAt - enterAt) / 2;
+
 export class Handovers {
-  readonly #keys = new RecentMap<string, KeyHolders>(KEYS_REMEMBERED);
+  readonly #keys = new Map<string, KeyHolders>();
   /** The first keys of each copy. */
   readonly #keysOfCopy = new Map<string, string[]>();
   #all = 0;
@@ -30,7 +30,7 @@ export class Handovers {
   /** The key that the most copies held. */
   mostShared: KeyHolders | undefined;
 
-  /** Holds that another copy waited for. Timers that do each key once in each copy may follow each other by chance, so there most must be prompt. */
+  /** Holds that another copy waited for. Timers may follow each other by chance. So if no copy repeats a key, most handovers must be prompt. */
   get contended(): number {
     return this.#hasRepeats || 2 * this.#prompt >= this.#all ? this.#prompt : 0;
   }
@@ -48,7 +48,7 @@ export class Handovers {
     const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
     const { last, copies } = holders;
     const isHandover = last !== undefined && last.copy !== copy;
-    const isPrompt = isHandover && (last.exitAt === undefined || at - last.exitAt < (last.exitAt - last.enterAt) / 2);
+    const isPrompt = isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
     if (isHandover) this.#all += 1;
     if (isPrompt) this.#prompt += 1;
     this.#hasRepeats ||= copies.has(copy);

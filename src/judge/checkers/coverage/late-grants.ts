@@ -2,7 +2,6 @@
  * A fault that holds replies back tests whether a service uses a grant that comes after its lease. The test delivers it when a rival has the key. A
  * client that has timed out by then has passed only if it never waits for as long as a lease.
  */
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
@@ -10,11 +9,9 @@ import { span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 
-const REQUESTS_REMEMBERED = 1_000;
-
 export class LateGrants {
   readonly #run: RunState;
-  readonly #unanswered = new RecentMap<number, EventOf<'request'>>(REQUESTS_REMEMBERED);
+  readonly #unanswered = new Map<number, EventOf<'request'>>();
   /** By connection: the request that has created a key, and still waits for its reply. */
   readonly #withheld = new Map<number, EventOf<'request'> & { readonly grantedAt: Nanos }>();
   #timeout: string | undefined;

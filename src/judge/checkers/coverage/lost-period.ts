@@ -6,7 +6,7 @@ import { lateTimerOf } from '../../../model/period.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
-import { mustMeet } from './required-faults.ts';
+import { mustMeet } from './coverage-rule.ts';
 
 export class LostPeriod {
   readonly #run: RunState;

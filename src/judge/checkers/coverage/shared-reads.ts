@@ -1,12 +1,9 @@
 /** Finds values that two contenders have read. With an optimistic lock, which keeps nobody out, that is contention. */
-import { RecentMap } from '../../../history/recent-map.ts';
 import type { EventOf } from '../../../model/event.ts';
-
-const KEYS_REMEMBERED = 1_000;
 
 export class SharedReads {
   /** The last value of each key, and its first reader. */
-  readonly #last = new RecentMap<string, { readonly value: string; readonly writer: string }>(KEYS_REMEMBERED);
+  readonly #last = new Map<string, { readonly value: string; readonly writer: string }>();
 
   /** Whether another contender has read this value before. */
   isShared({ key, writer, value = '' }: EventOf<'ok'>): boolean {

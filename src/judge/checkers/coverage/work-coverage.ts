@@ -1,30 +1,30 @@
 /**
- * Validity of a run of self-driven programs. A key is contended if another copy waited for it. A queue also prefers released jobs to new ones, so a copy
+ * Coverage of self-driven programs. A key is contended if another copy waited for it. A queue also prefers released jobs to new ones, so a copy
  * that took a new job would have taken another copy's job if that had been free.
  */
 
+import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
-import type { CheckResult, CompleteCheckResult, Finding } from '../../../model/verdict.ts';
-import { type Checker, type Handlers, inOrder } from '../checker.ts';
+import type { CheckResult } from '../../../model/verdict.ts';
+import { type Handlers, inOrder } from '../checker.ts';
+import { hasCountingOverlap } from '../hold-findings.ts';
 import { ContractUse } from './contract-use.ts';
+import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, type Gap, mustMeet } from './coverage-rule.ts';
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
 import { LateGrants } from './late-grants.ts';
 import { LostJobLocks } from './lost-job-locks.ts';
 import { NewWork } from './new-work.ts';
-import { mustMeet, neverInjected } from './required-faults.ts';
-import { hasOverlap, ServiceKeys } from './service-keys.ts';
+import { ServiceKeys } from './service-keys.ts';
 
-/** This many keys take some hundred MB of memory. Later keys do not count as new work. */
-const MOST_KEYS = 1_000_000;
 const LOSSES_SHOWN = 3;
 
-export class WorkCoverage implements Checker {
-  readonly name = 'coverage' as const;
+export class WorkCoverage implements CoverageRule {
+  readonly target = 'somebody at work';
   readonly on: Handlers;
   readonly #run: RunState;
   /** The faults that must hit a program at work. */
@@ -39,7 +39,8 @@ export class WorkCoverage implements Checker {
   readonly #lateGrants: LateGrants | undefined;
   readonly #contractUse: ContractUse;
   #holds = 0;
-  #contended = 0;
+  /** Holds during which another copy took new work. */
+  #besideNewWork = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -79,8 +80,8 @@ export class WorkCoverage implements Checker {
   #opened(hold: Hold): void {
     this.#serviceKeys?.opened(hold);
     this.#contractUse.opened(hold);
-    // Where copies choose their keys, new work is no evidence, and no key needs to be remembered.
-    const isNew = this.#run.begin.lockPer !== 'key' && !this.#keys.has(hold.key) && this.#keys.size < MOST_KEYS;
+    // Where copies choose their keys, new work is no evidence.
+    const isNew = this.#run.begin.lockPer !== 'key' && !this.#keys.has(hold.key);
     if (isNew) {
       this.#keys.add(hold.key);
       this.#newWork.taken(hold);
@@ -96,7 +97,7 @@ export class WorkCoverage implements Checker {
     for (const fault of this.#faults) fault.closed(hold, this.#run.servers.enough, this.#run.leases.of(hold) !== undefined);
     if (hold.end !== 'exit') return;
     this.#holds += 1;
-    if (this.#newWork.wasTakenDuring(hold)) this.#contended += 1;
+    if (this.#newWork.wasTakenDuring(hold)) this.#besideNewWork += 1;
   }
 
   #fault(event: EventOf<'fault'>): void {
@@ -115,24 +116,13 @@ export class WorkCoverage implements Checker {
     );
   }
 
-  #missing(overlapped: boolean): string[] {
-    if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
-    if (this.#contention === 0) return [this.#uncontendedInWords()];
-    const lateGrant = overlapped ? undefined : this.#lateGrants?.whyUntested;
-    const injected = this.#faults.map(({ fault }) => fault.step);
-    return [
-      ...this.#contractUse.missing,
-      ...this.#faults.flatMap(({ whyUntested }) => whyUntested ?? []),
-      ...(lateGrant === undefined ? [] : [lateGrant]),
-      ...neverInjected(this.#run.begin.coverage, injected).map(
-        (step) => `The fault of step "${step}" never came, and it was to meet somebody at work.`,
-      ),
-    ];
-  }
-
-  /** Taking new work is no contention where each copy chooses its own keys. */
+  /**
+   * How many holds at least another copy wanted. Each source sees only some of them: a queue shows no rival's request, and a copy that polls shows no prompt
+   * handover. One hold may be seen by several, so they are not added up.
+   */
   get #contention(): number {
-    return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, this.#run.begin.lockPer === 'key' ? 0 : this.#contended);
+    const besideNewWork = this.#run.begin.lockPer === 'key' ? 0 : this.#besideNewWork;
+    return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, besideNewWork);
   }
 
   #uncontendedInWords(): string {
@@ -147,28 +137,33 @@ export class WorkCoverage implements Checker {
       : 'Only one copy was at work at a time, and no two had the same lock, so nothing was tested.';
   }
 
-  conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
-    const overlapped = hasOverlap(before);
-    for (const fault of this.#faults) fault.weighRivals((rival) => overlapped || this.#serviceKeys?.wasKeptOut(rival) === true);
-    const lost = (this.#serviceKeys ?? this.#lostLocks).findings(before);
-    const finding = (text: string): Finding => ({ check: this.name, text, contenders: [], lines: [], counts: true });
-    const findings = [...lost.slice(0, LOSSES_SHOWN), ...this.#missing(overlapped).map(finding)];
+  outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
+    const fault = this.#faults.find((one) => one.fault === span);
+    fault?.weighRivals((rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true);
+    return { met: fault?.met === true, gap: fault?.whyUntested };
+  }
+
+  #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly Gap[] {
+    if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
+    if (this.#contention === 0) return [this.#uncontendedInWords()];
+    const lateGrant = hasCountingOverlap(before) ? undefined : this.#lateGrants?.whyUntested;
+    return [...this.#contractUse.missing, ...faults.gaps, ...(lateGrant ? [lateGrant] : []), ...faults.neverInjected];
+  }
+
+  assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
+    const losses = (this.#serviceKeys ?? this.#lostLocks).findings(before);
     const what = this.#run.begin.lockPer === 'key' ? 'holds that another copy waited for' : 'holds while another copy took new work';
     return {
-      name: this.name,
-      verdict: findings.length > 0 ? 'inconclusive' : 'pass',
       measured: { what, value: `${Math.min(this.#contention, this.#holds)} of ${this.#holds}` },
       values: {
         grants: this.#holds,
         attempts: null,
         contended: this.#contention,
-        faults: this.#faults.length,
-        met: this.#faults.filter(({ met }) => met).length,
-        injected: this.#faults.length,
-        lostUnmet: lost.length,
+        injected: faults.required,
+        lostUnmet: losses.length,
         ...this.#serviceKeys?.values,
       },
-      findings,
+      gaps: [...losses.slice(0, LOSSES_SHOWN), ...this.#gaps(faults, before)],
     };
   }
 }

@@ -1,0 +1,62 @@
+/** Follows a promoted primary until a contender uses it. Contenders that never do are still asking the old one. */
+import { grantingNodes } from '../../../history/grant.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { EventOf } from '../../../model/event.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { Handlers } from '../checker.ts';
+
+export interface UnusedPrimary {
+  readonly node: string;
+  /** The line of its promotion. */
+  readonly line: number;
+  /** The node that granted the lock before. */
+  readonly old: string | undefined;
+  /** Since when no fault has kept contenders from it. */
+  servesSince: Nanos | undefined;
+  /** When it was last seen without a key. */
+  freeAt: Nanos;
+}
+
+export class NewPrimary {
+  /** Undefined as soon as the new primary is used or hit by a fault. */
+  unused: UnusedPrimary | undefined;
+  readonly #run: RunState;
+  #granting: string | undefined;
+
+  constructor(run: RunState) {
+    this.#run = run;
+  }
+
+  readonly on: Handlers = {
+    milestone: ({ what, node, at }, line) => {
+      if (what !== 'promoted' || node === undefined || this.#run.servers.needs !== 'primary') return;
+      this.unused = { node, line, old: this.#granting, servesSince: undefined, freeAt: 0 };
+      this.#serversChanged(at);
+    },
+    fault: ({ at }) => {
+      if (this.#run.servers.primary === undefined) this.unused = undefined;
+      this.#serversChanged(at);
+    },
+    observed: ({ nodes, from }) => {
+      const key = this.unused && nodes[this.unused.node];
+      if (this.unused && key === null) this.unused.freeAt = from;
+      else if (key && 'value' in key) this.unused = undefined;
+    },
+    'ok acquire': ({ answers = [] }) => {
+      const nodes = grantingNodes({ answers });
+      if (!this.unused) [this.#granting] = nodes;
+      else if (nodes.length === 0 || nodes.includes(this.unused.node)) this.unused = undefined;
+    },
+    'fail acquire': (event) => this.#refused(event),
+    'info acquire': (event) => this.#refused(event),
+  };
+
+  #serversChanged(at: Nanos): void {
+    if (this.unused) this.unused.servesSince = this.#run.servers.primaryServes ? (this.unused.servesSince ?? at) : undefined;
+  }
+
+  #refused({ answers = [] }: EventOf<'fail' | 'info'>): void {
+    const answered = answers.filter(({ said }) => said !== 'timeout' && said !== 'error' && said !== 'unsent');
+    if (answered.some(({ node }) => node === this.unused?.node)) this.unused = undefined;
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * Coverage of a lock whose attempts are recorded: the lock was granted, and others tried to acquire it during a hold. Every fault hit a live lock while another contender
+ * could have got in. And no holder lost its lock unnoticed.
+ */
+
+import type { FaultSpan } from '../../../history/fault-spans.ts';
+import type { Grant, Hold, InvokedOperation } from '../../../history/holds.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
+import type { EventOf, Outcome } from '../../../model/event.ts';
+import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
+import { list, plural } from '../../../model/phrases.ts';
+import type { Nanos } from '../../../model/time.ts';
+import type { CheckResult } from '../../../model/verdict.ts';
+import type { Handlers } from '../checker.ts';
+import { Contention } from './contention.ts';
+import { ContractUse } from './contract-use.ts';
+import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, gapAt, hasFailed, mustMeet } from './coverage-rule.ts';
+import { FaultOnLock } from './fault-on-lock.ts';
+import { OutlivedLeases } from './outlived-leases.ts';
+import { SharedReads } from './shared-reads.ts';
+import { UnmetLosses } from './unmet-losses.ts';
+import { UnreadyServers } from './unready-servers.ts';
+
+export class LockCoverage implements CoverageRule {
+  readonly target = 'a live lock';
+  readonly #run: RunState;
+  /** The latest grant of each contender and key. */
+  readonly #live = new Map<string, Grant>();
+  /** The faults that must hit a live lock. */
+  readonly #faults = new Map<FaultSpan, FaultOnLock>();
+  /** The faults that are not settled yet. */
+  #open: readonly FaultOnLock[] = [];
+  readonly #contention: Contention;
+  readonly #contractUse: ContractUse;
+  readonly #sharedReads = new SharedReads();
+  readonly #unmetLosses: UnmetLosses;
+  readonly #outlivedLeases: OutlivedLeases;
+  readonly #unreadyServers = new UnreadyServers();
+  /** Steps before which the lock refused every acquire, so that their faults could hit no live lock. */
+  readonly #refusedSteps = new Set<string>();
+  #attempts = 0;
+  #contended = 0;
+
+  constructor(run: RunState) {
+    this.#run = run;
+    this.#contention = new Contention(run);
+    this.#contractUse = new ContractUse(run);
+    this.#unmetLosses = new UnmetLosses(run);
+    this.#outlivedLeases = new OutlivedLeases(run);
+  }
+
+  readonly on: Handlers = {
+    closed: (hold, line) => {
+      this.#contention.closed(hold);
+      for (const fault of this.#open) fault.left(hold);
+      this.#unmetLosses.closed(hold);
+      this.#outlivedLeases.closed(hold, line);
+    },
+    lost: (lock, line) => this.#unmetLosses.lost(lock, line),
+    opened: (hold) => this.#opened(hold),
+    granted: (grant) => this.#granted(grant),
+    'invoke acquire': ({ writer, at }) => {
+      for (const fault of this.#open) fault.checkUse(writer, at);
+    },
+    'ok acquire': (event) => this.#answered(event),
+    'fail acquire': (event) => {
+      this.#unreadyServers.failed(event);
+      this.#answered(event);
+    },
+    'info acquire': (event) => this.#answered(event),
+    // An optimistic lock keeps nobody out. Two contenders that read the same value contend for it.
+    'ok read': (event) => {
+      if (this.#compares && this.#sharedReads.isShared(event)) this.#contended += 1;
+    },
+    unanswered: (invoked) => this.#attempted(invoked),
+    kill: (event) => this.#contention.killed(event),
+    death: (event) => {
+      this.#contention.died(event);
+      this.#died(endedIncarnation(event));
+    },
+    fault: (event) => this.#fault(event),
+    milestone: ({ what, step }) => {
+      if (what === 'refused') this.#refusedSteps.add(step);
+    },
+  };
+
+  get #refused(): boolean {
+    return this.#refusedSteps.size > 0;
+  }
+
+  get #compares(): boolean {
+    return this.#run.begin.stores === 'compare';
+  }
+
+  #granted(grant: Grant): void {
+    this.#live.set(`${holderIncarnation(grant)} ${grant.key}`, grant);
+    for (const fault of this.#open) fault.checkGrant(grant);
+  }
+
+  /** A lock without a ttl ends with its holder's session. */
+  #died(life: string): void {
+    for (const [name, grant] of this.#live.entries())
+      if (holderIncarnation(grant) === life && grant.leaseEnd === Number.POSITIVE_INFINITY) this.#live.delete(name);
+  }
+
+  #opened(hold: Hold): void {
+    this.#contractUse.opened(hold);
+    this.#unreadyServers.opened(hold);
+    for (const fault of this.#open) fault.checkHold(hold);
+  }
+
+  #answered(event: Outcome): void {
+    const { endedOperation } = this.#run.holds;
+    const isContended = this.#attempted(endedOperation);
+    // A grant beside other holders tests nothing while the contract has room for it.
+    if (this.#open.length === 0 || (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))) return;
+    for (const fault of this.#open) fault.attempted(event, endedOperation?.event.at ?? event.at);
+    this.#open = this.#open.filter(({ settled }) => !settled);
+  }
+
+  /** @returns whether holders left no room for the attempt */
+  #attempted(invoked: InvokedOperation | undefined): boolean {
+    if (invoked?.event.f !== 'acquire') return false;
+    const isContended = this.#contention.during(invoked);
+    this.#attempts += 1;
+    if (isContended) this.#contended += 1;
+    return isContended;
+  }
+
+  #fault(event: EventOf<'fault'>): void {
+    const { begin, faults, servers, holds } = this.#run;
+    this.#unreadyServers.serversChanged();
+    const span = faults.of(event.step);
+    if (!span || event.phase !== 'inject' || !mustMeet(begin.coverage, event.step)) return;
+    const fault = new FaultOnLock(span, servers);
+    for (const grant of this.#live.values()) if (isLive(grant, event.at)) fault.checkGrant(grant);
+    const unfinished = holds.unfinished();
+    for (const hold of unfinished.holds) fault.checkHold(hold);
+    for (const { event: request } of unfinished.operations) fault.checkUse(request.writer, request.at);
+    this.#faults.set(span, fault);
+    if (begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other')) {
+      // Nothing shows which server granted a later lock, so later holds say nothing about this fault.
+      if (this.#refusedSteps.has(event.step)) return;
+      this.#unreadyServers.injected(span, unfinished.holds);
+    }
+    this.#open = [...this.#open, fault];
+  }
+
+  outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
+    const fault = this.#faults.get(span);
+    const text = fault && this.#whyUntested(fault, before);
+    return { met: fault?.met === true, gap: text && gapAt([span.injectLine], text) };
+  }
+
+  #whyUntested({ fault, met, bystanders, tested, unchallenged }: FaultOnLock, before: readonly CheckResult[]): string | undefined {
+    if (!met) return this.#refused ? undefined : unmetInWords(fault.words, bystanders);
+    // A lock that lets nobody in, and an unproved fault, are reported elsewhere.
+    if (hasFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
+    const early = this.#unreadyServers.releasedEarly(fault);
+    if (early !== undefined) return unreadyInWords(fault.words, early);
+    const during = unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';
+    return tested ? undefined : `After "${fault.words}" no other contender reached a server ${during}, so the fault tested nothing.`;
+  }
+
+  #whyUncontended(): string | undefined {
+    const { all, grants } = this.#run.holds;
+    // Without recorded attempts, a key that two contenders held is the only sign of contention.
+    if (this.#attempts === 0 && all.length > 0) {
+      const lastHolders = new Map(all.map(({ key, contender }) => [key, contender]));
+      const isShared = all.some(({ key, contender }) => lastHolders.get(key) !== contender);
+      return isShared ? undefined : 'No two contenders ever had the same lock';
+    }
+    if (grants.length === 0) return 'Nobody was ever granted the lock';
+    if (this.#contended > 0 || [...this.#faults.values()].some(({ leftInTime }) => leftInTime)) return undefined;
+    return this.#compares ? 'No two ever changed the same' : 'Nobody ever wanted the lock while another was inside';
+  }
+
+  assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
+    const losses = [...this.#unmetLosses.findings(before), ...this.#outlivedLeases.findings(before)];
+    const uncontended = this.#whyUncontended();
+    // A lock that lets nobody in cannot get through its story.
+    const isAvailable = !hasFailed(before, 'liveness');
+    const grants = this.#run.holds.grants.length;
+    return {
+      measured: this.#measured(faults, grants),
+      values: { grants, attempts: this.#attempts, contended: this.#contended, lostUnmet: losses.length },
+      gaps: [
+        ...losses,
+        ...(isAvailable ? this.#contractUse.missing : []),
+        ...(uncontended ? [`${uncontended}, so nothing was tested.`] : []),
+        ...faults.gaps,
+        ...(isAvailable ? faults.neverInjected : []),
+      ],
+    };
+  }
+
+  #measured({ required, met }: FaultCoverage, grants: number): CheckResult['measured'] {
+    if (required > 0)
+      return { what: 'faults that met a live lock', value: this.#refused && met === 0 ? 'none: it was refused' : `${met} of ${required}` };
+    if (this.#attempts === 0) return { what: 'attempts', value: 'not recorded' };
+    const what = this.#compares ? 'attempts on what another was changing' : 'attempts while another was inside';
+    return { what, value: `${this.#contended} for ${plural(grants, 'grant')}` };
+  }
+}
+
+const unmetInWords = (fault: string, bystanders: readonly string[]): string =>
+  `"${fault}" met no live lock${bystanders.length > 0 ? `: ${list(bystanders)} neither held nor asked for it` : ''}.`;
+
+const unreadyInWords = (fault: string, holder: string): string =>
+  `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;
+
+/** A holder relies on its running lease even after a fault has removed its key. */
+const isLive = ({ releasedAt, keySeenAt, keyGoneAt, leaseEnd }: Grant, at: Nanos): boolean =>
+  releasedAt === undefined && (keySeenAt === undefined || keyGoneAt === undefined) && leaseEnd > at;
