@@ -6,14 +6,14 @@ import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { CAUSES } from '../../run/hunt/cause.ts';
-import { groundOf } from '../../run/hunt/ground.ts';
 import { hunt } from '../../run/hunt/hunter.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
+import { profileOf } from '../../run/hunt/profile.ts';
 import { combinationsOn, drawSchedule } from '../../run/hunt/schedule.ts';
 import { storyOf } from '../../run/hunt/schedule-story.ts';
 import { planStory } from '../../run/hunt/story-runner.ts';
 import { Sweep, type SweepProgress } from '../../run/hunt/sweep/sweep.ts';
-import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
+import { type HuntTally, NOTHING_TRIED } from '../../run/hunt/tally.ts';
 import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { contractOf } from '../../run/planning/for-contract.ts';
@@ -67,27 +67,27 @@ const lockFor = async (command: readonly string[], { flags, progress, say, signa
   return lock.contract || asked ? { ...lock, contract: contractOf(lock, asked) } : lock;
 };
 
-/** Plans the first schedule, so that wrong options are refused before the hunt begins. */
-const selectFirst = async (command: readonly string[], context: CommandContext): Promise<Selection> => {
+/** A hunt makes its stories as it goes. One sample stands in for them here: planning it refuses wrong options, and shows which servers to prepare. */
+const selectSample = async (command: readonly string[], context: CommandContext): Promise<Selection> => {
   const { flags } = context;
   const { infra, server, ttl, lockOption, composeFile } = flags;
   if (infra === 'external' && !server)
     throw new UsageError('hunt kills Redis servers, and so cannot use those of --own-redis', { hint: 'Add --infra auto.' });
   const seed = seedIn(flags);
   const lock = await lockFor(command, context);
-  const ground = groundOf(lock, ttl);
-  const { scenario } = planStory(storyOf(drawSchedule(ground, seed, 0), ground), { lock, topology: ground.topology }, seed);
+  const profile = profileOf(lock, ttl);
+  const { scenario } = planStory(storyOf(drawSchedule(profile, seed, 0), profile), { lock, topology: profile.topology }, seed);
   const overrides = { lockOptions: lockOption };
   const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
   return { cells, skipped: [], maySkip: () => true, infra, usersServers: usersServersIn(flags, lock.customLock?.source), composeFile };
 };
 
-const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<number> => {
-  const { lock, topology } = first.plan;
-  const ground = groundOf(lock, flags.ttl);
-  const known = combinationsOn(ground).size;
+const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
+  const { lock, topology } = sample.plan;
+  const profile = profileOf(lock, flags.ttl);
+  const known = combinationsOn(profile).size;
   const stored = flags.resume && readHunt(lock.name, topology, flags.seed);
-  const seed = stored?.seed ?? first.seed;
+  const seed = stored?.seed ?? sample.seed;
   let tally = stored?.tally ?? NOTHING_TRIED;
   const finds: WrittenFind[] = [];
   {
@@ -96,14 +96,14 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
     using line = bed.progress.ofRun(`hunt ${seed}`);
     const options = {
       ...bed,
-      ground,
+      profile,
       seed,
       shard: flags.shard,
       lockOptions: flags.lockOption,
       ignored: flags.ignore ?? [],
       scope: flags.anyFailure ? 'any' : 'own',
       doing: line.doing,
-      onTally: (latest: Tally) => {
+      onTally: (latest: HuntTally) => {
         tally = latest;
         writeHunt({ lock: lock.name, topology, seed, tally });
       },
@@ -118,7 +118,7 @@ const huntOn = async (bed: HuntBed, first: Cell, flags: HuntFlags): Promise<numb
     if (stages.length > 0) await new Sweep({ ...options, tally, stages, onFind, onProgress }).run();
     swept = undefined;
     if (parts.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
-      const onTally = (latest: Tally): void => {
+      const onTally = (latest: HuntTally): void => {
         options.onTally(latest);
         line.doing(progressInWords(latest, known));
       };
@@ -167,8 +167,8 @@ export const addHuntCommand = (program: Command, run: Command, scenarios: readon
     const flags: HuntFlags = withDefaults(configured.flags);
     return onHuntBed(
       flags,
-      (context) => selectFirst(configured.command, context),
-      (bed, first) => huntOn(bed, first, flags),
+      (context) => selectSample(configured.command, context),
+      (bed, sample) => huntOn(bed, sample, flags),
     );
   });
 };

@@ -3,7 +3,7 @@ import { holds } from '../../model/expectation.ts';
 import { result } from '../../report/result.fixture.ts';
 import { CAUSES, type HuntCause, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
-import { NOTHING_TRIED, type Tally } from '../../run/hunt/tally.ts';
+import { type HuntTally, NOTHING_TRIED } from '../../run/hunt/tally.ts';
 import {
   exitCodeOfHunt,
   findAsData,
@@ -41,7 +41,7 @@ const findOf = (name: string, more: Partial<WrittenFind> = {}): WrittenFind => (
   ...more,
 });
 
-const summaryOf = (tally: Partial<Tally>, causes: readonly string[] = []): HuntSummary => ({
+const summaryOf = (tally: Partial<HuntTally>, causes: readonly string[] = []): HuntSummary => ({
   seed: 'a',
   tally: { ...NOTHING_TRIED, runs: 5, judged: 5, ...tally },
   known: 100,

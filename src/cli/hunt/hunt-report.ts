@@ -13,7 +13,7 @@ import { findingOf, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import type { NearestCall } from '../../run/hunt/nearest-call.ts';
 import type { SweepProgress, SweepStage } from '../../run/hunt/sweep/sweep.ts';
-import type { Tally } from '../../run/hunt/tally.ts';
+import type { HuntTally } from '../../run/hunt/tally.ts';
 
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
@@ -22,7 +22,7 @@ const nearestInWords = ({ apart, servers }: NearestCall): string =>
   ].join('; ');
 
 /** `known`: how many combinations a hunt can draw here. */
-export const progressInWords = ({ runs, tried, nearest }: Tally, known: number): string => {
+export const progressInWords = ({ runs, tried, nearest }: HuntTally, known: number): string => {
   const call = nearestInWords(nearest);
   return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, nearest call: ${call}`}`;
 };
@@ -81,7 +81,7 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
 
 export interface HuntSummary {
   readonly seed: string;
-  readonly tally: Tally;
+  readonly tally: HuntTally;
   readonly known: number;
   readonly finds: readonly WrittenFind[];
 }
@@ -112,7 +112,7 @@ export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): str
   sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and no find so far' : 'Nothing found';
 
 /** Trials and drawn runs that proved something. */
-const provedIn = ({ judged, sweep }: Tally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
+const provedIn = ({ judged, sweep }: HuntTally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
 
 export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, options: TerminalOptions): string => {
   const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
@@ -145,7 +145,7 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
 export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXIT.unavailable : EXIT.violated);
 
 /** `before`: the tally with which the hunt was resumed. */
-export const exitCodeOfHunt = ({ tally, finds }: HuntSummary, before: Tally): number => {
+export const exitCodeOfHunt = ({ tally, finds }: HuntSummary, before: HuntTally): number => {
   if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
   return provedIn(tally) > provedIn(before) && tally.undecided.length === 0 ? EXIT.asExpected : EXIT.inconclusive;
 };

@@ -4,7 +4,7 @@ import { grouped } from '../../model/grouped.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
-import { asTrials, type Trials } from '../outcome/trials.ts';
+import { asTrials, type TrialSummary } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
 import { answersOf, type Outcome, partsInWords } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
@@ -82,7 +82,7 @@ export interface JsonDocument extends Runs {
   /** The answers for each custom lock. Absent in documents of older versions. */
   readonly questions?: readonly QuestionEntry[];
   /** A summary of the runs of each scenario and lock, in order of first appearance. */
-  readonly trials: readonly Trials[];
+  readonly trials: readonly TrialSummary[];
 }
 
 /** JSON.stringify escapes only the controls below 0x20. Terminals also interpret 0x7f to 0x9f, and bidi and invisible characters. */

@@ -6,7 +6,7 @@ import type { RunResult, Verdict } from '../../model/verdict.ts';
 import { testStatusOf } from './test-status.ts';
 import { type ViolationRate, violationRateOf } from './violation-rate.ts';
 
-export interface Trials {
+export interface TrialSummary {
   readonly scenario: string;
   readonly lock: string;
   readonly count: number;
@@ -24,7 +24,7 @@ export interface Trials {
 export const byScenarioAndLock = (results: readonly RunResult[]): ReadonlyMap<string, readonly [RunResult, ...RunResult[]]> =>
   grouped(results, ({ scenario, lock }) => JSON.stringify([scenario, lock]));
 
-export const asTrials = (results: readonly RunResult[]): Trials[] => {
+export const asTrials = (results: readonly RunResult[]): TrialSummary[] => {
   return [...byScenarioAndLock(results).values()].map((runs) => {
     const [{ scenario, lock, expected }] = runs;
     return {
@@ -40,7 +40,7 @@ export const asTrials = (results: readonly RunResult[]): Trials[] => {
   });
 };
 
-const countsOf = (runs: readonly RunResult[]): Trials['verdicts'] => {
+const countsOf = (runs: readonly RunResult[]): TrialSummary['verdicts'] => {
   const counts = new Map<Verdict, number>();
   for (const { verdict } of runs) counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
   return [...counts].sort(([, one], [, other]) => other - one);

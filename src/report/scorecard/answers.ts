@@ -29,14 +29,14 @@ const LABELS: Readonly<Record<Outcome, string>> = {
 export type Part = string | { readonly name: string; readonly run?: ScoredRun };
 
 /** The scenarios of one question. */
-interface Evidence {
+interface QuestionRuns {
   readonly runs: readonly ScoredRun[];
   readonly skipped: readonly SkippedRun[];
   /** Built-in scenarios that ask it on these servers, and were neither run nor skipped. */
   readonly notRun: readonly string[];
 }
 
-export interface Answer extends Evidence {
+export interface Answer extends QuestionRuns {
   readonly question: string;
   /** Of the worst failure, if there are several. */
   readonly outcome: Outcome;
@@ -80,7 +80,7 @@ const labelOf = ({ status, word }: ScoredRun, failureClass: FailureClass): strin
   `${LABELS[failureClass]}${status !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
 
 /** The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run failed. */
-const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof Evidence | 'question'> | undefined => {
+const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns | 'question'> | undefined => {
   const failures = FAILURE_CLASSES.flatMap((outcome) =>
     runs
       .filter(({ failureClass }) => failureClass === outcome)
@@ -100,13 +100,13 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof Evidence | 'q
 };
 
 /** The scenarios that gave no answer. */
-const gapsIn = ({ runs, skipped, notRun }: Evidence): Part[][] => [
+const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): Part[][] => [
   titled('No proof', runs.filter(isUnproved)),
   titled('Skipped', skipped),
   titled('Not run', notRun),
 ];
 
-const countsIn = ({ runs, skipped }: Evidence): Part[] => {
+const countsIn = ({ runs, skipped }: QuestionRuns): Part[] => {
   const counts = { passed: runs.filter(hasPassed).length, 'without proof': runs.filter(isUnproved).length, skipped: skipped.length };
   const words = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? `${count} ${what}` : []));
   return words.length === 0 ? [] : [`(${words.join(', ')})`];
@@ -150,7 +150,7 @@ export const answersOf = ({
   const askedInSkip = ({ scenario, asked }: SkippedRun): Asked | undefined =>
     builtIn.find((row) => row.scenario === scenario) ?? asked ?? BUILT_IN_QUESTIONS.find((row) => row.scenario === scenario);
   const known = new Set([...runs.map(({ result }) => result), ...skipped].map(({ scenario }) => scenario));
-  const evidenceOf = (id: QuestionId | undefined): Evidence => ({
+  const evidenceOf = (id: QuestionId | undefined): QuestionRuns => ({
     runs: runs.filter((run) => askedIn(run)?.question === id),
     skipped: skipped.filter((run) => askedInSkip(run)?.question === id),
     notRun: [
@@ -159,7 +159,7 @@ export const answersOf = ({
   });
 
   /** The first reason that applies, and then the other scenarios of the question. */
-  const whyOpen = (id: QuestionId, evidence: Evidence): Part[] => {
+  const whyOpen = (id: QuestionId, evidence: QuestionRuns): Part[] => {
     const unproved = evidence.runs.filter((run) => isUnproved(run) && (!askedIn(run)?.mild || isSuspect(run)));
     const [unselected] = evidence.notRun;
     const skip = unproved.length === 0 && unselected === undefined ? evidence.skipped.find((run) => !askedInSkip(run)?.mild) : undefined;
@@ -191,7 +191,7 @@ export const isSuspect = (run: ScoredRun): boolean =>
   isUnproved(run) &&
   (run.result.verdict === 'unavailable' || (run.result.verdict === 'inconclusive' && findingOf(run.result) !== undefined));
 
-const otherScenarios = (evidence: Evidence): Answer | undefined => {
+const otherScenarios = (evidence: QuestionRuns): Answer | undefined => {
   if (evidence.runs.length + evidence.skipped.length === 0) return undefined;
   const row = { question: 'other scenarios', ...evidence };
   const passed = evidence.runs.filter(hasPassed);

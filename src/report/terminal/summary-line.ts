@@ -1,7 +1,7 @@
 /** One row of the summary: the trials of a scenario and lock, or why they were skipped. */
 import { duration } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import type { Trials } from '../outcome/trials.ts';
+import type { TrialSummary } from '../outcome/trials.ts';
 import { ACCEPTING, isKnownBroken, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
 import type { SkippedRun } from '../report.ts';
@@ -29,7 +29,7 @@ export interface SummaryRow {
 const LEAST_VERDICTS = 17;
 
 /** `runs`: the runs that `trials` sums up. */
-export const trialsRow = (trials: Trials, runs: readonly RunResult[], style: Style): SummaryRow => {
+export const trialsRow = (trials: TrialSummary, runs: readonly RunResult[], style: Style): SummaryRow => {
   const { scenario, lock, count, asExpected, rate, took } = trials;
   const all = asExpected === count;
   return {
@@ -46,7 +46,7 @@ export const trialsRow = (trials: Trials, runs: readonly RunResult[], style: Sty
 const tickColour = (runs: readonly RunResult[]): 'green' | 'yellow' =>
   runs.every((run) => VERDICT_COLOURS[verdictWord(run)] === 'green') ? 'green' : 'yellow';
 
-const expectedInWords = ({ expected, asExpected, count }: Trials, runs: readonly RunResult[]): string => {
+const expectedInWords = ({ expected, asExpected, count }: TrialSummary, runs: readonly RunResult[]): string => {
   const reason = runs.find(({ accepted }) => accepted !== undefined)?.accepted;
   if (asExpected === count) return `yes (${reason === undefined ? expected : `accepted: ${reason}`})`;
   return runs.some(isKnownBroken) ? `no, but it is known to be broken (accept it by ${ACCEPTING})` : `no (should be: ${expected})`;

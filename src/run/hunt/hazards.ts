@@ -3,7 +3,7 @@ import { draw, drawOne, shuffled } from '../../model/random.ts';
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import { can } from '../../model/topology.ts';
 import { VICTIM } from '../../model/trial.ts';
-import type { HuntGround } from './ground.ts';
+import type { HuntProfile } from './profile.ts';
 
 /**
  * What a fault acts on. Two faults on one target would be in each other's way. They are injected in this order: a link can only be probed while its server runs,
@@ -21,18 +21,18 @@ export interface Hazard {
   readonly target: Target;
   /** No server grants the lock while it lasts. */
   readonly isOutage?: true;
-  readonly fits: (ground: HuntGround) => boolean;
-  readonly draw: (ground: HuntGround, random: Random) => FaultSpec;
+  readonly fits: (profile: HuntProfile) => boolean;
+  readonly draw: (profile: HuntProfile, random: Random) => FaultSpec;
 }
 
 const always = (): boolean => true;
-const hasProtocol = ({ topology }: HuntGround): boolean => can(topology, 'protocol');
+const hasProtocol = ({ topology }: HuntProfile): boolean => can(topology, 'protocol');
 
 const minorityOf = (voters: readonly string[]): number => Math.floor((voters.length - 1) / 2);
 const someOf = (voters: readonly string[], count: number, random: Random): string[] => shuffled(random, voters).slice(0, count).sort();
 
 /** All servers, or so many voters that a quorum is just lost or just kept. */
-const drawNodes = ({ voters }: HuntGround, random: Random): NodeSelector => {
+const drawNodes = ({ voters }: HuntProfile, random: Random): NodeSelector => {
   const spare = minorityOf(voters);
   const count = drawOne(random, [voters.length, voters.length, spare + 1, spare + 1, spare]);
   return count < 1 || count === voters.length ? 'all' : someOf(voters, count, random);
@@ -42,7 +42,7 @@ const onLinks = (name: string, fits: Hazard['fits'], fault: FaultSpec): Hazard =
   name,
   target: 'links',
   fits,
-  draw: (ground, random) => ({ ...fault, nodes: drawNodes(ground, random), from: VICTIM }),
+  draw: (profile, random) => ({ ...fault, nodes: drawNodes(profile, random), from: VICTIM }),
 });
 
 const onMinority = (kind: 'kill' | 'pause'): Hazard => ({

@@ -6,26 +6,26 @@ import { join } from 'node:path';
 import type { Story } from '../../model/scenario.ts';
 import type { Shard } from '../../model/shard.ts';
 import { causeOf, type HuntCause, idOf, isAmong, isReported } from './cause.ts';
-import type { HuntGround } from './ground.ts';
 import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
+import type { HuntProfile } from './profile.ts';
 import { drawSchedule } from './schedule.ts';
 import { storyOf } from './schedule-story.ts';
-import { type Tally, withRun } from './tally.ts';
+import { type HuntTally, withRun } from './tally.ts';
 import { onWorkers } from './workers.ts';
 
 export interface HuntOptions extends InvestigationOptions {
-  readonly ground: HuntGround;
+  readonly profile: HuntProfile;
   readonly seed: string;
   /** Options of the lock. They replace drawn ones. */
   readonly lockOptions: Readonly<Record<string, string>>;
   /** Names of causes that are no find. */
   readonly ignored: readonly string[];
   /** What an earlier hunt has done. */
-  readonly tally: Tally;
+  readonly tally: HuntTally;
   /** The part of the hunt that this machine makes. Default: all of it. */
   readonly shard?: Pick<Shard, 'index' | 'total'> | undefined;
-  readonly onTally: (tally: Tally) => void;
+  readonly onTally: (tally: HuntTally) => void;
 }
 
 export const WHOLE = { index: 1, total: 1 } as const;
@@ -79,7 +79,7 @@ class Search {
   readonly #reported: Set<string>;
   /** Failures that wait for their investigation. */
   #failures: DrawnFailure[] = [];
-  #tally: Tally;
+  #tally: HuntTally;
 
   constructor(options: HuntOptions) {
     this.#options = options;
@@ -123,9 +123,9 @@ class Search {
   }
 
   async #run(index: number, signal: AbortSignal): Promise<void> {
-    const { ground, seed, lockOptions, runner, scope, shard: { index: part, total } = WHOLE } = this.#options;
-    const schedule = drawSchedule(ground, seed, index * total + part - 1);
-    const story = withLockOptions(storyOf(schedule, ground), lockOptions);
+    const { profile, seed, lockOptions, runner, scope, shard: { index: part, total } = WHOLE } = this.#options;
+    const schedule = drawSchedule(profile, seed, index * total + part - 1);
+    const story = withLockOptions(storyOf(schedule, profile), lockOptions);
     const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
     if (!result) return;
     const nearest = result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
@@ -137,7 +137,7 @@ class Search {
     else runner.discard(result);
   }
 
-  #update(tally: Tally): void {
+  #update(tally: HuntTally): void {
     this.#tally = tally;
     this.#options.onTally(tally);
   }

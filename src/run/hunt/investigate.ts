@@ -1,4 +1,4 @@
-/** Makes a find of a failed run: repeats it, compares it with our own lock, shrinks its story, and counts how often the smallest one fails. */
+/** Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story, and counts how often the smallest one fails. */
 import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import { classOf } from '../../model/failures.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -10,9 +10,9 @@ import { withDeadline } from '../conductor/run-deadline.ts';
 import { referenceOf } from '../planning/expected-outcome.ts';
 import { causeOf, type HuntCause, type Scope } from './cause.ts';
 import { contentionAlone } from './reductions.ts';
+import { Repeats, type Score } from './repeats.ts';
 import { shrink } from './shrink.ts';
 import type { StoryRunner } from './story-runner.ts';
-import { onWorkers } from './workers.ts';
 
 export interface InvestigationOptions {
   readonly runner: Pick<StoryRunner, 'subject' | 'canRun' | 'run' | 'discard'>;
@@ -30,17 +30,14 @@ export interface Failure {
   readonly cause: HuntCause;
 }
 
-export interface Find extends Failure {
+export interface Find extends Failure, Score {
   /** The name of its scenario. */
   readonly name: string;
-  /** The story failed in `count` of `runs` runs. */
-  readonly count: number;
-  readonly runs: number;
   readonly isRepeatable: boolean;
   readonly isShrunk: boolean;
   /** Time was over before the investigation was. */
   readonly isCutShort: boolean;
-  /** Our own lock, if it was run on this story and did not fail in this way. */
+  /** The built-in lock, if it was run on this story and did not fail in this way. */
   readonly survivor?: string;
 }
 
@@ -53,128 +50,76 @@ export const RELIABLE = 9;
 /** A smaller story may wait for an event that no longer comes. Its run is ended when it takes twice as long as the first, and this much more. */
 const SLACK: Millis = 5_000;
 
-/** @returns `shared` if our own lock fails in the same way */
+/** @returns `shared` if the built-in lock fails in the same way */
 export const investigate = async (failure: Failure, options: InvestigationOptions): Promise<Find | 'shared'> => {
-  const { runner, jobs, signal, doing } = options;
-  const trials = new Trials(failure, options);
-  doing(`${failure.cause.name}: running it again`);
+  const { runner, scope, jobs, signal, doing } = options;
+  const { cause } = failure;
+  const name = nameOfFind(cause, failure.result.seed);
+  const run = runsFor(failure, name, runner);
+  const shows = (result: RunResult): boolean => causeOf(result, scope) === cause;
+  const repeats = new Repeats(failure.result, [failure.story], { ...options, run, shows });
+  const findOf = (story: Story): Find => {
+    const score = repeats.scoreOf(story);
+    return { ...score, cause, name, isRepeatable: score.count >= REPEATS, isShrunk: false, isCutShort: false };
+  };
+  /** Runs the built-in lock on the story. It names no survivor if there is no such lock, or its run proves nothing. */
+  const controlOf = async (story: Story): Promise<'fails' | Pick<Find, 'survivor'>> => {
+    const reference = scope === 'own' ? referenceFor(story, runner) : undefined;
+    const result = reference && (await run(story, signal, reference));
+    if (result && shows(result)) return 'fails';
+    return reference && result?.asExpected ? { survivor: reference.name } : {};
+  };
+  doing(`${cause.name}: running it again`);
   const race = contentionAlone(failure.story);
-  const racing = failure.story.steps.length > 0 && runner.canRun(race) && trials.repeat(race, 1, 1);
+  const racing = failure.story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
   // The repeats may need every job.
   if (jobs <= REPEATS) await racing;
-  const [mayBeRace, failsEachTime] = await Promise.all([racing, trials.repeat(failure.story, REPEATS, REPEATS)]);
-  const isRace = mayBeRace && (await trials.repeat(race, REPEATS - 1, REPEATS - 1));
+  const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(failure.story, REPEATS)]);
+  const isRace = mayBeRace && (await repeats.fails(race, REPEATS - 1));
   const start = isRace ? race : failure.story;
   if (!isRace && !failsEachTime) {
-    const find = trials.findOf(start);
+    const find = findOf(start);
     // If no repeat passed, time was over.
     return { ...find, isCutShort: find.count === find.runs };
   }
-  if ((await trials.control(start)) === 'fails') return 'shared';
+  if ((await controlOf(start)) === 'fails') return 'shared';
   const smaller = await shrink(start, {
     jobs,
     signal,
-    fails: async (story, runs) => runner.canRun(story) && (await trials.repeat(story, runs, runs)),
+    fails: async (story, runs) => runner.canRun(story) && (await repeats.fails(story, runs)),
     onStory: ({ steps, workload }) =>
-      doing(`${failure.cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`),
+      doing(`${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`),
   });
   // Three lucky runs may have made the story too small. Then an earlier one is the find.
   for (const story of [...smaller.toReversed(), start]) {
-    const uncounted = { ...trials.findOf(story), isCutShort: true };
+    const uncounted = { ...findOf(story), isCutShort: true };
     if (signal.aborted) return uncounted;
-    doing(`${failure.cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
-    trials.reset(story);
-    const isReliable = await trials.repeat(story, COUNTED, story === start ? 0 : RELIABLE);
+    doing(`${cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
+    repeats.reset(story);
+    const isReliable = await repeats.fails(story, COUNTED, story === start ? 0 : RELIABLE);
     if (signal.aborted) return uncounted;
     if (!isReliable) continue;
-    const control = await trials.control(story);
-    if (control !== 'fails') return { ...trials.findOf(story), isShrunk: true, ...control };
+    const control = await controlOf(story);
+    if (control !== 'fails') return { ...findOf(story), isShrunk: true, ...control };
   }
   return 'shared';
 };
 
-type Score = Pick<Find, 'result' | 'count' | 'runs'>;
+/** The built-in lock of the same kind, if it is another lock than the subject and can run the story. */
+const referenceFor = (story: Story, runner: InvestigationOptions['runner']): LockDefinition | undefined => {
+  const { lock, topology } = runner.subject;
+  const { lock: name } = referenceOf(story, topology, lock);
+  return SOUND_LOCKS.find((sound) => sound.name === name && sound !== lock && runner.canRun(story, sound));
+};
 
-/** Repeats stories, and keeps the score of each. */
-class Trials {
-  readonly #failure: Failure;
-  readonly #options: InvestigationOptions;
-  readonly #name: string;
-  readonly #scores = new Map<Story, Score>();
-  #started = 0;
-
-  constructor(failure: Failure, options: InvestigationOptions) {
-    this.#failure = failure;
-    this.#options = options;
-    this.#name = nameOfFind(failure.cause, failure.result.seed);
-    this.#scores.set(failure.story, { result: failure.result, count: 1, runs: 1 });
-  }
-
-  findOf(story: Story): Find {
-    const score = this.#scoreOf(story);
-    return {
-      story,
-      cause: this.#failure.cause,
-      name: this.#name,
-      ...score,
-      isRepeatable: score.count >= REPEATS,
-      isShrunk: false,
-      isCutShort: false,
-    };
-  }
-
-  /** Forgets the earlier runs of a story. It was chosen because they failed, so that they would bias its rate. */
-  reset(story: Story): void {
-    this.#scores.set(story, { ...this.#scoreOf(story), count: 0, runs: 0 });
-  }
-
-  /** Whether the story fails in at least `least` of `runs` runs. It stops as soon as that is out of reach. */
-  async repeat(story: Story, runs: number, least: number): Promise<boolean> {
-    let [left, failed, passed] = [runs, 0, 0];
-    await onWorkers(Math.min(this.#options.jobs, runs), this.#options.signal, async (signal, stop) => {
-      if (left === 0) return false;
-      left -= 1;
-      const result = await this.#run(story, signal);
-      if (!result && signal.aborted) return false;
-      if (this.#record(story, result)) failed += 1;
-      else passed += 1;
-      if (runs - passed < least) stop();
-      return true;
-    });
-    return failed >= least;
-  }
-
-  /** Runs our own lock on the story. It names no survivor if there is no such lock, or its run proves nothing. */
-  async control(story: Story): Promise<'fails' | Pick<Find, 'survivor'>> {
-    const { runner, scope, signal } = this.#options;
-    const { lock, topology } = runner.subject;
-    const referenceName = referenceOf(story, topology, lock).lock;
-    const reference = SOUND_LOCKS.find(({ name }) => name === referenceName);
-    if (scope === 'any' || !reference || reference === lock || !runner.canRun(story, reference)) return {};
-    const result = await this.#run(story, signal, reference);
-    if (result && causeOf(result, scope) === this.#failure.cause) return 'fails';
-    return result?.asExpected ? { survivor: reference.name } : {};
-  }
-
-  async #run(story: Story, signal: AbortSignal, lock?: LockDefinition): Promise<RunResult | undefined> {
-    const { phases, seed } = this.#failure.result;
-    const usual = phases.reduce((sum, { took }) => sum + took, 0);
-    using deadline = story === this.#failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
-    this.#started += 1;
-    const run = { story, name: this.#name, seed: `${seed}-${this.#started}`, signal: deadline?.signal ?? signal };
-    return await this.#options.runner.run({ ...run, ...(lock && { lock }) });
-  }
-
-  /** @returns whether the run shows the cause */
-  #record(story: Story, result: RunResult | undefined): boolean {
-    const score = this.#scoreOf(story);
-    const fails = result !== undefined && causeOf(result, this.#options.scope) === this.#failure.cause;
-    this.#scores.set(story, { result: fails ? result : score.result, count: score.count + Number(fails), runs: score.runs + 1 });
-    if (result && !fails) this.#options.runner.discard(result);
-    return fails;
-  }
-
-  #scoreOf(story: Story): Score {
-    return this.#scores.get(story) ?? { result: this.#failure.result, count: 0, runs: 0 };
-  }
-}
+/** Runs stories for a failure, each with a seed of its own. */
+const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['runner']) => {
+  const { phases, seed } = failure.result;
+  const usual = phases.reduce((sum, { took }) => sum + took, 0);
+  let started = 0;
+  return async (story: Story, signal: AbortSignal, lock?: LockDefinition): Promise<RunResult | undefined> => {
+    using deadline = story === failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
+    started += 1;
+    return await runner.run({ story, name, seed: `${seed}-${started}`, signal: deadline?.signal ?? signal, ...(lock && { lock }) });
+  };
+};

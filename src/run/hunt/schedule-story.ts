@@ -10,9 +10,9 @@ import { millis } from '../../model/time.ts';
 import { BACKOFF, ROUND_TRIP } from '../../model/tolerances.ts';
 import { can } from '../../model/topology.ts';
 import { VICTIM } from '../../model/trial.ts';
-import type { HuntGround } from './ground.ts';
 import { CRASH, STOP } from './hazards.ts';
-import type { DrawnFault, Schedule } from './schedule.ts';
+import type { HuntProfile } from './profile.ts';
+import type { DrawnFault, DrawnSchedule } from './schedule.ts';
 
 const NEXT_HOLDER = 'c2';
 /** It has the lock that the victim waits for. */
@@ -27,23 +27,23 @@ const CONNECTED: Millis = 2_500;
 const STANDSTILL: Millis = millis(BACKOFF);
 const LONG_LEASE: Millis = 15_000;
 
-export const storyOf = (schedule: Schedule, ground: HuntGround): Story => {
-  const { topology, ttl, voters } = ground;
+export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story => {
+  const { topology, ttl, voters } = profile;
   const timeout = schedule.isPatient ? TIMEOUTS.patient : TIMEOUTS.impatient;
-  const servers = serversOf(schedule, ground);
+  const servers = serversOf(schedule, profile);
   return {
     ...(Object.keys(servers).length > 0 && { servers }),
     ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: timeout } }),
-    workload: workloadOf(schedule, ground),
-    steps: [...openingOf(schedule, ground), ...endingOf(schedule, ground)],
+    workload: workloadOf(schedule, profile),
+    steps: [...openingOf(schedule, profile), ...endingOf(schedule, profile)],
     recovery: { grants: 2, within: 4 * ttl + STANDSTILL },
     coverage: { faultsMeetLiveLock: false },
-    expect: expectationOf(schedule, ground),
+    expect: expectationOf(schedule, profile),
   };
 };
 
 /** No lock survives a Redis that comes back empty. */
-const serversOf = ({ faults }: Schedule, { voters, canRestartAll }: HuntGround): Servers => ({
+const serversOf = ({ faults }: DrawnSchedule, { voters, canRestartAll }: HuntProfile): Servers => ({
   ...(voters.length > 0 && { independent: voters.length }),
   ...(canRestartAll && faults.some(({ fault }) => effectsOf(fault.kind).losesKeys) && { redis: { appendonly: 'yes' } }),
 });
@@ -51,7 +51,7 @@ const serversOf = ({ faults }: Schedule, { voters, canRestartAll }: HuntGround):
 const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as const;
 
 /** What our own lock on these servers does. Only Redlock promises to check the time that is left at a grant. */
-const expectationOf = ({ moment, faults, worksBriefly }: Schedule, { voters }: HuntGround): Expectation => {
+const expectationOf = ({ moment, faults, worksBriefly }: DrawnSchedule, { voters }: HuntProfile): Expectation => {
   if (voters.length === 0)
     return mayViolate([...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'], 'a holder that is held up may outlast its lease');
   // A late grant of a custom lock looks like an overrun. So an overrun counts if nothing else can make the victim late.
@@ -63,25 +63,25 @@ const expectationOf = ({ moment, faults, worksBriefly }: Schedule, { voters }: H
 
 const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
 
-const victimOf = ({ moment, retries, worksBriefly }: Schedule, ground: HuntGround): Role => {
-  const { ttl } = ground;
+const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: HuntProfile): Role => {
+  const { ttl } = profile;
   const leases = moment === 'extending' ? 2 : moment === 'holding' ? 0.6 : 0.25;
   return {
     ...(!worksBriefly && { hold: exactly(leases * ttl) }),
-    ...(moment === 'extending' && ground.extends && { extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
+    ...(moment === 'extending' && profile.extends && { extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
     ...(!retries && { attempts: 1 }),
     ...(moment === 'connecting' && { connects: 'late' }),
   };
 };
 
-const workloadOf = (schedule: Schedule, ground: HuntGround): Workload => {
+const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): Workload => {
   const { moment, faults, contenders, isWarm, hasLongLease } = schedule;
-  const { ttl } = ground;
+  const { ttl } = profile;
   const isGated = moment === 'connecting' || moment === 'acquiring' || moment === 'waiting';
   const starter = !isGated ? VICTIM : moment === 'waiting' ? FIRST_HOLDER : undefined;
   const starters = isWarm && moment !== 'extending' ? [VICTIM, NEXT_HOLDER] : [starter];
   const roles: Record<string, Role> = {
-    [VICTIM]: victimOf(schedule, ground),
+    [VICTIM]: victimOf(schedule, profile),
     // What was delayed finds the lock free after `next-exit`, and else taken.
     [NEXT_HOLDER]: { [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(0.3 * ttl) },
     ...(moment === 'waiting' && { [FIRST_HOLDER]: { hold: exactly(0.7 * ttl), attempts: 1 } }),
@@ -121,7 +121,7 @@ const injection = ({ hazard, fault, length }: DrawnFault): Step => ({
 const startingAt = (cue: Cue, steps: readonly Step[]): Step[] => steps.map((step, index) => (index === 0 ? { ...step, ...cue } : step));
 
 /** Brings the victim to its moment, injects the faults, and lets the others in. */
-const openingOf = ({ moment, faults, contenders, isWarm }: Schedule, { ttl }: HuntGround): Step[] => {
+const openingOf = ({ moment, faults, contenders, isWarm }: DrawnSchedule, { ttl }: HuntProfile): Step[] => {
   const late = contenderNames(contenders).filter((name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER));
   const others: Step = { name: 'others-ask', ...AT_ONCE, let: late };
   const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
@@ -158,7 +158,7 @@ const openingOf = ({ moment, faults, contenders, isWarm }: Schedule, { ttl }: Hu
 };
 
 /** Heals the faults that last until an event of the next holder. */
-const endingOf = ({ faults }: Schedule, { ttl, ownWork = 0 }: HuntGround): Step[] => {
+const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile): Step[] => {
   const lasting = faults.filter(({ length }) => length === undefined);
   if (lasting.length === 0) return [];
   // A killed victim takes too long to start for the next holder to wait, and has nothing to say.

@@ -6,14 +6,14 @@ import type { CustomLock, LockTraits } from '../../model/custom-lock.ts';
 import { faultsOf } from '../../model/scenario.ts';
 import { customLockDefinition } from '../planning/custom-lock-definition.ts';
 import { completeScenario, mistakesIn } from '../planning/scenario-file/check-scenario.ts';
-import { groundOf, type HuntGround } from './ground.ts';
+import { type HuntProfile, profileOf } from './profile.ts';
 import { combinationsIn, combinationsOn, drawSchedule } from './schedule.ts';
 import { storyOf } from './schedule-story.ts';
 import { planStory } from './story-runner.ts';
 import { writeScenario } from './write-scenario.ts';
 
-const schedulesOn = (ground: HuntGround, length: number, seed = 'a') =>
-  Array.from({ length }, (_, index) => drawSchedule(ground, seed, index));
+const schedulesOn = (profile: HuntProfile, length: number, seed = 'a') =>
+  Array.from({ length }, (_, index) => drawSchedule(profile, seed, index));
 
 const program = (name: string, on: CustomLock['on'], traits: Partial<LockTraits> = {}) =>
   customLockDefinition({
@@ -32,10 +32,10 @@ const LOCKS = [
 ];
 
 describe('drawn schedules', () => {
-  const ground = groundOf(redlock, undefined);
+  const profile = profileOf(redlock, undefined);
 
   it.each(LOCKS)('fit $name', (lock) => {
-    const own = groundOf(lock, undefined);
+    const own = profileOf(lock, undefined);
     for (const schedule of schedulesOn(own, 100)) {
       const { story } = planStory(storyOf(schedule, own), { lock, topology: own.topology }, 'a');
       expect(faultsOf(story)).toMatchObject(schedule.faults.map(({ fault }) => fault));
@@ -43,8 +43,13 @@ describe('drawn schedules', () => {
   });
 
   it('are read from a file as they were written', () => {
-    for (const schedule of schedulesOn(ground, 100)) {
-      const scenario = { name: 'found', sentence: 'One: two.', story: 'One.\n# Two.', stories: { independent: storyOf(schedule, ground) } };
+    for (const schedule of schedulesOn(profile, 100)) {
+      const scenario = {
+        name: 'found',
+        sentence: 'One: two.',
+        story: 'One.\n# Two.',
+        stories: { independent: storyOf(schedule, profile) },
+      };
       const written: unknown = parse(writeScenario(scenario, ['Found.']));
       expect(mistakesIn(written)).toEqual([]);
       expect(completeScenario(written)).toEqual({ ...scenario, sources: [], broken: [], locks: ['redlock'] });
@@ -52,29 +57,29 @@ describe('drawn schedules', () => {
   });
 
   it('depend on the seed alone', () => {
-    expect(schedulesOn(ground, 20)).toEqual(schedulesOn(ground, 20));
-    expect(schedulesOn(ground, 20)).not.toEqual(schedulesOn(ground, 20, 'b'));
+    expect(schedulesOn(profile, 20)).toEqual(schedulesOn(profile, 20));
+    expect(schedulesOn(profile, 20)).not.toEqual(schedulesOn(profile, 20, 'b'));
   });
 
   it('try each fault at each moment before the deck is dealt again', () => {
     const pairsIn = (combinations: Iterable<string>) => new Set([...combinations].map((one) => one.replace(/ \S+$/, '')));
-    const all = pairsIn(combinationsOn(ground));
-    expect(pairsIn(schedulesOn(ground, all.size).flatMap(combinationsIn))).toEqual(all);
+    const all = pairsIn(combinationsOn(profile));
+    expect(pairsIn(schedulesOn(profile, all.size).flatMap(combinationsIn))).toEqual(all);
   });
 
   it('reach all combinations that a hunt counts, and no others', () => {
-    expect(new Set(schedulesOn(ground, 4_000).flatMap(combinationsIn))).toEqual(combinationsOn(ground));
+    expect(new Set(schedulesOn(profile, 4_000).flatMap(combinationsIn))).toEqual(combinationsOn(profile));
   });
 
   it('kill only Redis servers that keep their keys, and take away a majority only for about a lease', () => {
-    const hits = schedulesOn(ground, 500).flatMap((schedule) => {
-      const { steps, servers } = storyOf(schedule, ground);
+    const hits = schedulesOn(profile, 500).flatMap((schedule) => {
+      const { steps, servers } = storyOf(schedule, profile);
       return steps.flatMap((step) => ('inject' in step && ['kill', 'pause'].includes(step.inject.kind) ? [{ ...step, servers }] : []));
     });
     expect(hits.length).toBeGreaterThan(100);
     for (const { inject, servers, for: length } of hits) {
       if (inject.kind === 'kill') expect(servers?.redis).toEqual({ appendonly: 'yes' });
-      if (inject['nodes'] === 'all') expect(length).toBeLessThan(2 * ground.ttl);
+      if (inject['nodes'] === 'all') expect(length).toBeLessThan(2 * profile.ttl);
       else expect(inject['nodes']).toHaveLength(2);
     }
   });

@@ -5,8 +5,8 @@
 import { draw, drawOne, randomFrom, shuffled } from '../../model/random.ts';
 import type { FaultSpec, Range } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import type { HuntGround } from './ground.ts';
 import { HAZARDS, type Hazard, LATE_REPLIES, PARTITION, SLOW_NETWORK, TARGETS } from './hazards.ts';
+import type { HuntProfile } from './profile.ts';
 
 /** What the victim is doing when the faults begin. `acquiring`: a free lock. `waiting`: for a lock that another contender holds. */
 const MOMENTS = ['connecting', 'acquiring', 'waiting', 'holding', 'extending', 'releasing'] as const;
@@ -24,7 +24,7 @@ export interface DrawnFault {
   readonly length: Millis | undefined;
 }
 
-export interface Schedule {
+export interface DrawnSchedule {
   readonly moment: Moment;
   /** At most one for each target, in their order. */
   readonly faults: readonly DrawnFault[];
@@ -42,19 +42,19 @@ export interface Schedule {
 }
 
 /** A program that does its own work, such as a job queue, only reports its holds. */
-const momentsOn = ({ ownWork, isInProcess }: HuntGround): readonly Moment[] =>
+const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly Moment[] =>
   ownWork === undefined ? MOMENTS.filter((moment) => isInProcess || moment !== 'connecting') : ['holding'];
 
-const hazardsAt = (moment: Moment, ground: HuntGround): readonly Hazard[] =>
+const hazardsAt = (moment: Moment, profile: HuntProfile): readonly Hazard[] =>
   HAZARDS.filter((hazard) => {
     // Latency takes longer to prove than a hold lasts, and so comes before the first attempt.
     if (hazard === SLOW_NETWORK) return moment === 'acquiring';
     // A connecting lock has no state that a process, a clock or a restart could spoil.
-    return hazard.fits(ground) && (moment !== 'connecting' || hazard.target === 'links');
+    return hazard.fits(profile) && (moment !== 'connecting' || hazard.target === 'links');
   });
 
-const pairsOn = (ground: HuntGround): (readonly [Moment, Hazard])[] =>
-  momentsOn(ground).flatMap((moment) => hazardsAt(moment, ground).map((hazard) => [moment, hazard] as const));
+const pairsOn = (profile: HuntProfile): (readonly [Moment, Hazard])[] =>
+  momentsOn(profile).flatMap((moment) => hazardsAt(moment, profile).map((hazard) => [moment, hazard] as const));
 
 /** Repeated entries are drawn more often. */
 const durationsOf = (moment: Moment, hazard: Hazard): readonly Duration[] => {
@@ -66,43 +66,43 @@ const durationsOf = (moment: Moment, hazard: Hazard): readonly Duration[] => {
 const combination = (moment: Moment, { name }: Hazard, duration: Duration): string => `${moment} ${name} ${duration}`;
 
 /** All combinations of a moment, a fault and a duration that can be drawn. */
-export const combinationsOn = (ground: HuntGround): ReadonlySet<string> =>
-  new Set(pairsOn(ground).flatMap((pair) => durationsOf(...pair).map((duration) => combination(...pair, duration))));
+export const combinationsOn = (profile: HuntProfile): ReadonlySet<string> =>
+  new Set(pairsOn(profile).flatMap((pair) => durationsOf(...pair).map((duration) => combination(...pair, duration))));
 
-export const combinationsIn = ({ moment, faults }: Schedule): string[] =>
+export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
   faults.map(({ hazard, duration }) => combination(moment, hazard, duration));
 
 /** The chance of a further fault, for each target. */
 const FURTHER_FAULT = 0.15;
 
-const drawHazards = (moment: Moment, dealt: Hazard, ground: HuntGround, random: () => number): Hazard[] =>
+const drawHazards = (moment: Moment, dealt: Hazard, profile: HuntProfile, random: () => number): Hazard[] =>
   TARGETS.flatMap((target) => {
     if (target === dealt.target) return [dealt];
     // An operation takes less than a millisecond. A fault of the process lands inside it only while the answer is held back.
     const isInOperation = (moment === 'acquiring' || moment === 'releasing') && dealt.target !== 'servers';
-    if (target === 'links' && isInOperation) return [LATE_REPLIES.fits(ground) ? LATE_REPLIES : PARTITION];
-    const possible = hazardsAt(moment, ground).filter((hazard) => hazard.target === target);
+    if (target === 'links' && isInOperation) return [LATE_REPLIES.fits(profile) ? LATE_REPLIES : PARTITION];
+    const possible = hazardsAt(moment, profile).filter((hazard) => hazard.target === target);
     return possible.length > 0 && random() < FURTHER_FAULT ? [drawOne(random, possible)] : [];
   });
 
 /** Schedule number `index` of the hunt with this seed. */
-export const drawSchedule = (ground: HuntGround, seed: string, index: number): Schedule => {
-  const pairs = pairsOn(ground);
+export const drawSchedule = (profile: HuntProfile, seed: string, index: number): DrawnSchedule => {
+  const pairs = pairsOn(profile);
   const deck = shuffled(randomFrom(seed, 'deck', Math.floor(index / pairs.length)), pairs);
   const [moment, dealt] = deck[index % deck.length] as (typeof deck)[number];
   const random = randomFrom(seed, 'schedule', index);
   const shared = drawOne(random, durationsOf(moment, dealt));
-  const faults = drawHazards(moment, dealt, ground, random).map((hazard): DrawnFault => {
+  const faults = drawHazards(moment, dealt, profile, random).map((hazard): DrawnFault => {
     const possible = durationsOf(moment, hazard);
     const duration = possible.includes(shared) ? shared : drawOne(random, possible);
     const isTimed = duration === 'brief' || duration === 'lease';
-    const length = isTimed ? 10 * Math.ceil((draw(random, LEASES[duration]) * ground.ttl) / 10) : undefined;
-    return { hazard, fault: hazard.draw(ground, random), duration, length };
+    const length = isTimed ? 10 * Math.ceil((draw(random, LEASES[duration]) * profile.ttl) / 10) : undefined;
+    return { hazard, fault: hazard.draw(profile, random), duration, length };
   });
   // Every request arrives, and so a lock on voting servers can always take its keys back.
-  const canCleanUp = ground.voters.length > 0 && faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
-  const hasLongLease = canCleanUp && ground.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
-  const isWarm = moment !== 'connecting' && ground.ownWork === undefined && (hasLongLease || random() < 0.5);
+  const canCleanUp = profile.voters.length > 0 && faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
+  const hasLongLease = canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
+  const isWarm = moment !== 'connecting' && profile.ownWork === undefined && (hasLongLease || random() < 0.5);
   return {
     moment,
     faults,

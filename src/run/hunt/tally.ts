@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { RunResult } from '../../model/verdict.ts';
 import { causeOf } from './cause.ts';
 import { type NearestCall, nearerOf } from './nearest-call.ts';
-import { combinationsIn, type Schedule } from './schedule.ts';
+import { combinationsIn, type DrawnSchedule } from './schedule.ts';
 
 const count = z.number().int().nonnegative().default(0);
 const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
@@ -47,11 +47,11 @@ export const tallySchema = z.object({
   /** Why the latest run without a verdict has none. */
   doubt: z.string().optional(),
 });
-export type Tally = Readonly<z.output<typeof tallySchema>>;
+export type HuntTally = Readonly<z.output<typeof tallySchema>>;
 
-export const NOTHING_TRIED: Tally = tallySchema.parse({});
+export const NOTHING_TRIED: HuntTally = tallySchema.parse({});
 
-export const withRun = (tally: Tally, schedule: Schedule, result: RunResult, nearest: NearestCall): Tally => {
+export const withRun = (tally: HuntTally, schedule: DrawnSchedule, result: RunResult, nearest: NearestCall): HuntTally => {
   const { verdict, failure, doubts } = result;
   const runs = tally.runs + 1;
   const isJudged = verdict === 'violated' || (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { findByName } from '../../planning/find-by-name.ts';
 import { mistakesIn } from '../../planning/scenario-file/check-scenario.ts';
-import { groundOf } from '../ground.ts';
+import { profileOf } from '../profile.ts';
 import { planStory } from '../story-runner.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { furtherTrials, singleFaults } from './plan-trials.ts';
@@ -26,7 +26,7 @@ const LEARNED: LearnedLock = {
 };
 
 const lockOf = (name: string) => findByName('lock', name, LOCKS);
-const singleFaultsOn = (name: string) => singleFaults(LEARNED, groundOf(lockOf(name), undefined));
+const singleFaultsOn = (name: string) => singleFaults(LEARNED, profileOf(lockOf(name), undefined));
 
 describe('the trials of a sweep', () => {
   it('give a request only the errors that Redis can give it', () => {
@@ -54,13 +54,13 @@ describe('the trials of a sweep', () => {
     'have names of their own, and make valid files for %s',
     (name) => {
       const lock = lockOf(name);
-      const ground = groundOf(lock, undefined);
+      const profile = profileOf(lock, undefined);
       const renewing = { ...LEARNED, renews: true };
-      const trials = [...singleFaults(renewing, ground), ...furtherTrials(renewing, ground)];
+      const trials = [...singleFaults(renewing, profile), ...furtherTrials(renewing, profile)];
       expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);
-      const story = storyOfTrials(trials, ground, false);
-      expect(mistakesIn({ name: 'sweep', stories: { [ground.topology]: story } })).toEqual([]);
-      expect(() => planStory(story, { lock, topology: ground.topology }, '1')).not.toThrow();
+      const story = storyOfTrials(trials, profile, false);
+      expect(mistakesIn({ name: 'sweep', stories: { [profile.topology]: story } })).toEqual([]);
+      expect(() => planStory(story, { lock, topology: profile.topology }, '1')).not.toThrow();
     },
   );
 });

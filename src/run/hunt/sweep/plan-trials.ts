@@ -5,7 +5,7 @@ import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
 import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
-import type { HuntGround } from '../ground.ts';
+import type { HuntProfile } from '../profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 
 export interface PlannedTrial {
@@ -93,14 +93,14 @@ const CAN_FAIL: Readonly<Record<ServerError, (request: LearnedRequest) => boolea
   LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
 };
 
-const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, { topology, hasSiblings }: HuntGround): boolean => {
+const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, { topology, hasSiblings }: HuntProfile): boolean => {
   if (sibling && !hasSiblings) return false;
   const canFail = typeof fault === 'string' && fault in CAN_FAIL ? CAN_FAIL[fault as ServerError] : undefined;
   return (phases?.includes(request.phase) ?? true) && (!canFail || (can(topology, 'redis') && canFail(request)));
 };
 
 /** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
-const nodeChoices = ({ fault, lasts }: Variant, { voters }: HuntGround): readonly Pick<Trial, 'nodes'>[] => {
+const nodeChoices = ({ fault, lasts }: Variant, { voters }: HuntProfile): readonly Pick<Trial, 'nodes'>[] => {
   if (voters.length === 0) return [{}];
   const counts =
     typeof fault !== 'string' ? [voters.length] : [voters.length, 1, ...(lasts === 'lease' ? [Math.ceil(voters.length / 2)] : [])];
@@ -136,17 +136,17 @@ const LISTENERS_TTL: Millis = 4_000;
 /** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
 const SELF_DRIVEN_REPEATS = 4;
 
-const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, ground: HuntGround): PlannedTrial[] =>
+const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile: HuntProfile): PlannedTrial[] =>
   variants.flatMap((variant) =>
     lock.requests
-      .filter((request) => fits(variant, request, ground))
+      .filter((request) => fits(variant, request, profile))
       .flatMap(({ phase, number, isHeartbeat, shape }) => {
         const { phases: _, ...fault } = variant;
         const which = phase === 'working' ? { shape } : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
         const isBrief = fault.lasts === undefined && String(fault.fault).startsWith('late');
-        const needsLongLease = isBrief && phase === 'waiting' && lock.listens && ground.mayChangeTtl && can(ground.topology, 'redis');
+        const needsLongLease = isBrief && phase === 'waiting' && lock.listens && profile.mayChangeTtl && can(profile.topology, 'redis');
         const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
-        return nodeChoices(variant, ground).flatMap((nodes) =>
+        return nodeChoices(variant, profile).flatMap((nodes) =>
           Array.from({ length: repeats }, (_, repeat) =>
             planned({ phase, ...which, ...nodes, ...fault }, needsLongLease ? { ttl: LISTENERS_TTL } : {}, repeat),
           ),
@@ -162,56 +162,56 @@ const mildLatency = ({ ttl }: LearnedLock): Pick<Trial, 'fault'> => ({
 const LEASES_OF_LONG_HOLD = 8;
 const LONGEST_HOLD: Millis = 70_000;
 
-const longHold = (lock: LearnedLock, { ownWork }: HuntGround, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] =>
+const longHold = (lock: LearnedLock, { ownWork }: HuntProfile, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] =>
   ownWork === undefined && lock.renews
     ? [planned({ phase: 'holding', ...links, lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD) }, { isAlone: true })]
     : [];
 
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
-const longWait = (lasts: Millis, lock: LearnedLock, ground: HuntGround, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] => {
-  const { mayChangeTtl, ownWork } = ground;
+const longWait = (lasts: Millis, lock: LearnedLock, profile: HuntProfile, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] => {
+  const { mayChangeTtl, ownWork } = profile;
   const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
   if (ownWork !== undefined || !(outlasts || mayChangeTtl)) return [];
   return [planned({ phase: 'waiting', ...links, lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
 };
 
 /** There are few, and they are short, so they come early. */
-const cancellations = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => [
+const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => [
   ...CANCEL_BETWEEN_REQUESTS.map((trial) => planned(trial)),
-  ...atEachRequest(CANCEL_AT_REQUESTS, lock, ground),
+  ...atEachRequest(CANCEL_AT_REQUESTS, lock, profile),
 ];
 
-export const singleFaults = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => {
+export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return [
-    ...longWait(16_000, lock, ground),
-    ...longHold(lock, ground, mildLatency(lock)),
-    ...(ground.ownWork === undefined ? stops : []),
-    ...(ground.cancels ? cancellations(lock, ground) : []),
-    ...atEachRequest(SINGLE_FAULTS, lock, ground),
+    ...longWait(16_000, lock, profile),
+    ...longHold(lock, profile, mildLatency(lock)),
+    ...(profile.ownWork === undefined ? stops : []),
+    ...(profile.cancels ? cancellations(lock, profile) : []),
+    ...atEachRequest(SINGLE_FAULTS, lock, profile),
   ];
 };
 
-const serverFaults = ({ topology, voters, canRestartAll }: HuntGround): FaultSpec[] => [
+const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => [
   ...(canRestartAll ? [{ kind: 'kill', nodes: 'all' } as const] : []),
   ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
   ...(can(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one' ? [{ kind: 'kill', nodes: 'primary' } as const] : []),
 ];
 
-export const furtherTrials = (lock: LearnedLock, ground: HuntGround): PlannedTrial[] => {
-  const phases = ground.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
-  const onServers = serverFaults(ground).flatMap((fault, index) =>
+export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
+  const phases = profile.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
+  const onServers = serverFaults(profile).flatMap((fault, index) =>
     phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
   );
-  const isReplicated = can(ground.topology, 'replication') && can(ground.topology, 'redis') && ground.ownWork === undefined;
+  const isReplicated = can(profile.topology, 'replication') && can(profile.topology, 'redis') && profile.ownWork === undefined;
   const unreplicated = planned({ phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' }, { isAlone: true });
   return [
-    ...longWait(70_000, lock, ground),
-    ...longWait(16_000, lock, ground, mildLatency(lock)),
-    ...longHold(lock, ground),
+    ...longWait(70_000, lock, profile),
+    ...longWait(16_000, lock, profile, mildLatency(lock)),
+    ...longHold(lock, profile),
     ...(isReplicated ? [unreplicated] : []),
     ...onServers,
-    ...atEachRequest(FURTHER_FAULTS, lock, ground),
+    ...atEachRequest(FURTHER_FAULTS, lock, profile),
   ];
 };
 

@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import type { Story } from '../../../model/scenario.ts';
 import { type Clock, type Millis, millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
+import { idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
-import type { SweepTally, Tally } from '../tally.ts';
+import { Repeats } from '../repeats.ts';
+import type { HuntTally, SweepTally } from '../tally.ts';
 import { onWorkers } from '../workers.ts';
 import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
@@ -47,7 +48,7 @@ export class Sweep {
   readonly #options: SweepOptions;
   /** Causes that are reported, or being confirmed. */
   readonly #known: Set<string>;
-  #tally: Tally;
+  #tally: HuntTally;
   #runs = 0;
   #renews = false;
 
@@ -58,13 +59,13 @@ export class Sweep {
   }
 
   async run(): Promise<void> {
-    const { ground, stages, signal, shard: { index, total } = WHOLE } = this.#options;
+    const { profile, stages, signal, shard: { index, total } = WHOLE } = this.#options;
     const lock = await this.#learn();
     if (!lock) return;
     this.#renews = lock.renews;
     // Each machine learns for itself, so a trial belongs to a part by its name alone.
     const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
-    const plans = stages.map((stage) => [stage, PLANS[stage](lock, ground).filter(isMine)] as const);
+    const plans = stages.map((stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const);
     this.#update({ requests: lock.requests.length });
     for (const [stage, trials] of plans)
       this.#updateStage(stage, () => ({ trials: trials.length, tried: trials.filter((trial) => this.#isDone(trial)).length }));
@@ -72,13 +73,13 @@ export class Sweep {
   }
 
   async #learn(): Promise<LearnedLock | undefined> {
-    const { ground, doing, runner } = this.#options;
+    const { profile, doing, runner } = this.#options;
     doing("learning the lock's requests");
-    const trials = learningTrials(ground);
+    const trials = learningTrials(profile);
     const result = await this.#run(trials);
     if (!result) return undefined;
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
-    const lock = await learnFrom(join(result.folder, 'history.jsonl'), phasesOn(ground), ground.ttl);
+    const lock = await learnFrom(join(result.folder, 'history.jsonl'), phasesOn(profile), profile.ttl);
     for (const suspicion of suspicions) await this.#confirm(suspicion, result);
     runner.discard(result);
     if (judged.length === trials.length && lock.requests.length > 0) return lock;
@@ -111,8 +112,8 @@ export class Sweep {
       const undecided = new Set<PlannedTrial | undefined>();
       // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
       // A broken duty has its proof all the same: no timeout excuses a hang.
-      const telling = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
-      for (const suspicion of telling) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
+      const credible = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
+      for (const suspicion of credible) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
       const tried = judged.filter((trial) => !undecided.has(trial));
       this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
       this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
@@ -124,57 +125,52 @@ export class Sweep {
 
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
   async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
-    const { signal, seed, onFind, runner, ground, ignored } = this.#options;
+    const { signal, seed, onFind, runner, profile, ignored } = this.#options;
     if (isAmong(cause, new Set(ignored)) || isReported(cause, this.#known)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
-    const tries = ground.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;
+    const tries = profile.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;
     const alone = trials
       .slice(-1)
       .flatMap((trial) =>
         Array.from({ length: tries }, (_, index) => ({ ...trial, name: index === 0 ? trial.name : `${trial.name}-again-${index}` })),
       );
-    const candidates = [...Array.from({ length: CONFIRMATIONS }, () => alone), ...(trials.length > 1 ? [trials] : [])];
-    let find: Pick<Find, 'story' | 'result' | 'count' | 'runs' | 'isShrunk'> | undefined;
-    for (const [index, candidate] of candidates.entries()) {
-      const result = await this.#run(candidate, { name });
-      if (!result) break;
-      if (await this.#shows(cause, result, candidate)) {
-        find = {
-          story: this.#storyOf(candidate),
-          result,
-          count: 2,
-          runs: candidate === alone ? index + 2 : 2,
-          isShrunk: candidate === alone,
-        };
-        break;
-      }
-      runner.discard(result);
-    }
-    // Lines prove such a breach, however seldom it happens.
-    if (!find && cause.breach && !cause.dependsOnTime)
-      find = { story: this.#storyOf(trials), result: first, count: 1, runs: 1, isShrunk: false };
-    if (!find) {
+    const [aloneStory, batchStory] = [this.#storyOf(alone), this.#storyOf(trials)];
+    const trialsOf = (story: Story): readonly PlannedTrial[] => (story === aloneStory ? alone : trials);
+    const repeats = new Repeats(first, [aloneStory, batchStory], {
+      runner,
+      signal,
+      jobs: 1,
+      run: (story) => this.#run(trialsOf(story), { name }),
+      shows: async (result, story) => (await outcomeOfBatch(result, trialsOf(story))).suspicions.some((again) => again.cause === cause),
+    });
+    const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);
+    const isRepeatable = isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, 1)));
+    // The record proves a breach that does not depend on time, however seldom it happens.
+    if (!isRepeatable && (!cause.breach || cause.dependsOnTime)) {
       this.#known.delete(idOf(cause));
       if (!signal.aborted) this.#setTally({ unconfirmed: this.#tally.unconfirmed + 1 });
       return !signal.aborted;
     }
     this.#update({ found: [...this.#sweepTally.found, idOf(cause)] });
-    await onFind({ ...find, cause, name, isRepeatable: find.count > 1, isCutShort: signal.aborted });
+    await onFind({
+      ...repeats.scoreOf(isShrunk ? aloneStory : batchStory),
+      cause,
+      name,
+      isRepeatable,
+      isShrunk,
+      isCutShort: signal.aborted,
+    });
     return true;
   }
 
-  async #shows(cause: HuntCause, result: RunResult, trials: readonly PlannedTrial[]): Promise<boolean> {
-    return (await outcomeOfBatch(result, trials)).suspicions.some((suspicion) => suspicion.cause === cause);
-  }
-
   #storyOf(trials: readonly PlannedTrial[]): Story {
-    return withLockOptions(storyOfTrials(trials, this.#options.ground, this.#renews), this.#options.lockOptions);
+    return withLockOptions(storyOfTrials(trials, this.#options.profile, this.#renews), this.#options.lockOptions);
   }
 
   #run(trials: readonly PlannedTrial[], more: { name?: string; onStep?: (step: string) => void } = {}): Promise<RunResult | undefined> {
-    const { runner, seed, signal, ground } = this.#options;
-    const topology = trials.some(hitsServers) ? ground.topology : ground.tapTopology;
+    const { runner, seed, signal, profile } = this.#options;
+    const topology = trials.some(hitsServers) ? profile.topology : profile.tapTopology;
     this.#runs += 1;
     return runner.run({
       name: 'sweep',
@@ -204,7 +200,7 @@ export class Sweep {
     this.#setTally({ sweep: { ...this.#sweepTally, ...change } });
   }
 
-  #setTally(change: Partial<Tally>): void {
+  #setTally(change: Partial<HuntTally>): void {
     this.#tally = { ...this.#tally, ...change };
     this.#options.onTally(this.#tally);
   }

@@ -13,7 +13,7 @@ interface QueueOptions {
 
 /** A run is judged at its end, so a longer one would delay its finds. */
 const LONGEST_BATCH: Millis = 25_000;
-/** A batch may be so many times as long as its start, all the same. */
+/** If starting is slow, a batch may last this many start times. */
 const STARTS_EACH_BATCH = 8;
 
 export class TrialQueue {

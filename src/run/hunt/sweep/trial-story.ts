@@ -4,13 +4,13 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
 import { can } from '../../../model/topology.ts';
 import { type LockPhase, VICTIM } from '../../../model/trial.ts';
-import type { HuntGround } from '../ground.ts';
+import type { HuntProfile } from '../profile.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 
 const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'mutual-exclusion:expired-grant', 'grant'] as const;
 
 /** The first shows whether the lock renews, which decides how long a rival can hold it in the others. */
-export const phasesOn = ({ ownWork }: HuntGround): readonly LockPhase[] =>
+export const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
   ownWork === undefined ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing'] : ['working'];
 
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
@@ -20,9 +20,9 @@ export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
 };
 
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
-export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGround, renews: boolean): Story => {
-  const { topology, voters, queues, ownWork } = ground;
-  const ttl = trials[0]?.ttl ?? ground.ttl;
+export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
+  const { topology, voters, queues, ownWork } = profile;
+  const ttl = trials[0]?.ttl ?? profile.ttl;
   const cast = { contenders: queues ? 3 : 2, ...(trials.some(({ trial }) => trial.sibling) && { roles: { [VICTIM]: { askers: 2 } } }) };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
   const warmUp: PlannedTrial = {
@@ -39,11 +39,11 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGroun
       hold: [0, 0],
       think: [0, 0],
       retry: [40, 60],
-      ...(ground.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
+      ...(profile.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
       ...(ownWork === undefined && { waiting: askerNames(cast) }),
     },
     steps,
-    recovery: { grants: 1, within: Math.min(ttl, ground.ttl) + 2_000 },
+    recovery: { grants: 1, within: Math.min(ttl, profile.ttl) + 2_000 },
     coverage: { faultsMeetLiveLock: false },
     expect: mayViolate(
       trials.some(hitsServers) ? [...HELD_UP, 'mutual-exclusion:split-brain'] : HELD_UP,
@@ -53,4 +53,5 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], ground: HuntGroun
 };
 
 /** Each step is named after its phase. */
-export const learningTrials = (ground: HuntGround): PlannedTrial[] => phasesOn(ground).map((phase) => ({ name: phase, trial: { phase } }));
+export const learningTrials = (profile: HuntProfile): PlannedTrial[] =>
+  phasesOn(profile).map((phase) => ({ name: phase, trial: { phase } }));

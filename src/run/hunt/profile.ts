@@ -1,11 +1,11 @@
-/** What a hunt may do to a lock and its servers. A correct lock survives all of it. */
+/** What a hunt knows of a lock and its servers. It decides which faults are tried: only those that a correct lock survives. */
 import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Millis } from '../../model/time.ts';
 import { ARRANGEMENTS, can, type TopologyKind } from '../../model/topology.ts';
 
-export interface HuntGround {
+export interface HuntProfile {
   readonly topology: TopologyKind;
   /** Where the tap's faults are tried. They touch no server, so one server of a consensus system does for three, and starts sooner. */
   readonly tapTopology: TopologyKind;
@@ -42,7 +42,7 @@ const OTHER_TTL: Millis = 3_000;
 const VOTERS = 5;
 
 /** `requested`: the lease of `--ttl`. */
-export const groundOf = (lock: LockDefinition, requested: Millis | undefined): HuntGround => {
+export const profileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
   const { on, source, traits } = lock.customLock ?? {};
   if (traits?.sharesLinks)
     throw new UsageError('a hunt cuts the links of one contender, and with {announce} all contenders share them', { hint: 'Use run.' });
