@@ -2,10 +2,7 @@
 import type { Begin, EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
 import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
-import { CLOCK_ERROR } from '../model/tolerances.ts';
-
-/** Timers may fire a moment early, and the wall clock is recorded in whole milliseconds. */
-const EARLY: Millis = millis(CLOCK_ERROR);
+import { TIMER_ERROR } from '../model/tolerances.ts';
 
 export class RunPeriods {
   readonly period: Period;
@@ -17,7 +14,7 @@ export class RunPeriods {
   }
 
   numberAt(at: Nanos): number {
-    return periodOf(this.#wallAtOrigin + millis(at) + EARLY, this.period);
+    return periodOf(this.#wallAtOrigin + millis(at + TIMER_ERROR), this.period);
   }
 
   /** `NaN` if the line may have been written in an earlier period. That equals no other period. */
@@ -26,6 +23,6 @@ export class RunPeriods {
   }
 
   startOf(number: number): Nanos {
-    return nanos(startOfPeriod(number, this.period) - EARLY - this.#wallAtOrigin);
+    return nanos(startOfPeriod(number, this.period) - this.#wallAtOrigin) - TIMER_ERROR;
   }
 }

@@ -6,7 +6,9 @@ import { type Nanos, nanos } from './time.ts';
 
 // How exact the history is.
 
-/** Times that rest on a wall clock agree to this much: two readings of a key's expiry, or a timer and the start of its period. */
+/** A timer may fire this much before its period begins. With more, a late job of one period would count for the next. */
+export const TIMER_ERROR: Nanos = nanos(20);
+/** Two readings of a key's expiry agree to this much, since servers count by their wall clocks. */
 export const CLOCK_ERROR: Nanos = nanos(50);
 /** The history records no shorter pause of a process. */
 export const SHORTEST_GAP: Nanos = nanos(50);
