@@ -39,7 +39,8 @@ export const beginLineOf = (
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && takesOrders);
   const isUnkept = !story.steps.some(({ detain }) => detain);
-  const asked = askedBy(scenario.stories[topology] ?? story, topology);
+  // An adapter keeps the question of a story. An application has stories of its own.
+  const asked = askedBy((application ? undefined : scenario.stories[topology]) ?? story, topology);
   return {
     type: 'begin',
     version: HISTORY_VERSION,

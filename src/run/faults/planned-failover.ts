@@ -27,7 +27,7 @@ export const plannedFailover = defineFault({
       targets: before === undefined ? nodes : [before],
       nodes,
       words: `planned failover${before === undefined ? '' : ` from ${before}`}`,
-      /** Sentinels refuse if no replica is fit, or one is being promoted. */
+      /** Sentinels refuse if no replica is fit. */
       async inject(): Promise<void> {
         await succession.handOver?.().catch((error: unknown) => {
           refusal = messageOf(error);

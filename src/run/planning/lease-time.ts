@@ -27,7 +27,8 @@ const leaseTime = ({ scenario, topology, story, lock }: RunPlan): Millis => {
 export const fixedLeaseTime = (plan: RunPlan): Millis => (typeof plan.lock.customLock?.traits.ownTtl === 'number' ? leaseTime(plan) : 0);
 
 /** Such a run leaves the machine idle for most of its time. */
-export const waitsForLongLease = (plan: RunPlan): boolean => fixedLeaseTime(plan) >= MOSTLY_IDLE;
+export const waitsForLongLease = (plan: RunPlan): boolean =>
+  (applicationOf(plan.lock.customLock?.traits) ? leaseTime(plan) : fixedLeaseTime(plan)) >= MOSTLY_IDLE;
 
 /** Says that `--ttl` has no effect on a lock with a fixed lease. */
 export const fixedLeaseInWords = ([plan]: readonly RunPlan[], requested: Millis | undefined): string | undefined => {

@@ -50,18 +50,20 @@ export class OncePer implements Checker {
   };
 
   /**
-   * The job of an application may have waited in a queue, so it may belong to any earlier period that had none. The first job was late too if the
-   * second followed it after more than half a period.
+   * The job of an application may have waited in a queue, so it may belong to any earlier period that had none. A timer that fires late in its period
+   * may have had its first job begin in the next one. Such a timer shows in a job that begins in the second half of a period.
    */
   get #firstPeriod(): number {
     const [first = 0, second = first] = this.#holds.map(({ enterAt }) => enterAt);
-    return this.#periods.numberAt(first) - Number(second - first > nanos(this.#periods.period.length) / 2);
+    const half = nanos(this.#periods.period.length) / 2;
+    const firesLate = this.#holds.some(({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half);
+    return this.#periods.numberAt(first) - Number(firesLate && second - first > half);
   }
 
   /** A job that began at the very start of a period, or was held up since, may have been granted in the period before, if that had no job. */
-  #jobOf(hold: Hold): Job {
+  #jobOf(hold: Hold, firstPeriod: number): Job {
     const { enterAt, enterLine, contender, grant } = hold;
-    if (this.#run.begin.application) return { hold, earliest: this.#firstPeriod, latest: this.#periods.numberAt(enterAt) };
+    if (this.#run.begin.application) return { hold, earliest: firstPeriod, latest: this.#periods.numberAt(enterAt) };
     const since = this.#enteredSince.get(enterLine) ?? enterAt;
     const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
@@ -143,7 +145,8 @@ export class OncePer implements Checker {
   }
 
   conclude() {
-    const jobs = this.#holds.map((hold) => this.#jobOf(hold));
+    const firstPeriod = this.#firstPeriod;
+    const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriod));
     const done = jobs.filter(({ hold }) => hold.end === 'exit');
     const [repeats, skipped] = [this.#repeats(done), this.#skipped(jobs)];
     const periods = new Set(done.map(({ latest }) => latest)).size;

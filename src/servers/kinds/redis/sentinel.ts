@@ -1,4 +1,5 @@
 /** Asks one sentinel. */
+import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RedisConnection } from './connection.ts';
 
@@ -77,8 +78,10 @@ export class Sentinel {
     return /^sentinel_tilt:1/m.test(String(await this.#connection.call('INFO', 'sentinel')));
   }
 
-  /** Requests a failover. @throws if no replica is fit, or one is being promoted */
+  /** Requests a failover, unless the sentinels have begun one. @throws if no replica is fit */
   async failOver(): Promise<void> {
-    await this.#ask('FAILOVER', this.#group);
+    await this.#ask('FAILOVER', this.#group).catch((error: unknown) => {
+      if (!messageOf(error).includes('INPROG')) throw error;
+    });
   }
 }
