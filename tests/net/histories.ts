@@ -1,8 +1,10 @@
 /** The recorded histories on disk. A history is named by its path under tests/net, without the extension: `built-in/failover.sentinel`. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
+import { checkHistory, type Judged } from '../../src/judge/check-history.ts';
 
 export const NET = dirname(fileURLToPath(import.meta.url));
 
@@ -16,6 +18,8 @@ export const historyNames = (): string[] =>
     .sort();
 
 export const readHistory = (name: string): Buffer => brotliDecompressSync(readFileSync(join(NET, name + EXTENSION)));
+
+export const judgeHistory = (name: string): Promise<Judged> => checkHistory(Readable.from([readHistory(name)]));
 
 export const storeHistory = (name: string, runFolder: string): void => {
   const history = withoutDirectories(readFileSync(join(runFolder, 'history.jsonl'), 'utf8'));
@@ -33,3 +37,5 @@ const withoutDirectories = (history: string): string => {
 
 /** The file that pins the judgement of a history. */
 export const pinPath = (name: string): string => join(NET, `${name}.txt`);
+
+export const readPin = (name: string): string => readFileSync(pinPath(name), 'utf8');

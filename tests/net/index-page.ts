@@ -1,4 +1,4 @@
-/** index.md says what each history outside built-in/ shows. */
+/** index.md says what each history in custom/ and mended/ shows. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NET } from './histories.ts';

@@ -3,11 +3,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { Readable } from 'node:stream';
 import { program } from 'commander';
-import { checkHistory } from '../../src/judge/check-history.ts';
 import type { Runs } from '../../src/report/report.ts';
-import { historyNames, NET, pinPath, readHistory, storeHistory } from './histories.ts';
+import { historyNames, judgeHistory, NET, pinPath, readHistory, storeHistory } from './histories.ts';
 import { addToIndex } from './index-page.ts';
 import { allPairs, nameOf, type Pair, SEED } from './pairs.ts';
 import { pinOf } from './pin.ts';
@@ -16,7 +14,7 @@ const CLI = join(NET, '..', '..', 'dist', 'bin', 'redlock-chaos.js');
 
 const keep = async (name: string, runFolder: string): Promise<void> => {
   storeHistory(name, runFolder);
-  const judged = await checkHistory(Readable.from([readHistory(name)]));
+  const judged = await judgeHistory(name);
   writeFileSync(pinPath(name), pinOf(judged));
   process.stdout.write(`${name}: ${judged.verdict}\n`);
 };

@@ -1,8 +1,7 @@
 /** Every recorded history is judged as its pin says. See README.md. */
-import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { checkHistory } from '../../src/judge/check-history.ts';
-import { historyNames, pinPath, readHistory } from './histories.ts';
+import { BREACH_NAMES, classOf } from '../../src/model/failures.ts';
+import { historyNames, judgeHistory, pinPath, readPin } from './histories.ts';
 import { readIndex } from './index-page.ts';
 import { pinOf } from './pin.ts';
 
@@ -25,16 +24,23 @@ const FIELDS = [
 
 const names = historyNames();
 
+const isOfPair = (name: string): boolean => ['built-in/', 'before-the-tap/'].some((folder) => name.startsWith(folder));
+
 it.each(names)('%s is judged as pinned', async (name) => {
-  const judged = await checkHistory(Readable.from([readHistory(name)]));
+  const judged = await judgeHistory(name);
   await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(name));
   // Holds and causes stay inside the judge.
   const fields = judged.checks.flatMap(({ findings }) => findings.flatMap(Object.keys));
   expect(fields.filter((field) => !FIELDS.includes(field))).toEqual([]);
   // A scenario states its outcome, so `-u` cannot pin another one.
-  if (name.startsWith('built-in/')) expect(judged.asExpected).toBe(true);
+  if (isOfPair(name)) expect(judged.asExpected).toBe(true);
 });
 
 it('the index describes every history of a custom lock or a mended verdict', () => {
-  expect([...readIndex().keys()].sort()).toEqual(names.filter((name) => !name.startsWith('built-in/')));
+  expect([...readIndex().keys()].sort()).toEqual(names.filter((name) => !isOfPair(name)));
+});
+
+it('every breach appears in some pin', () => {
+  const pins = names.map(readPin).join('');
+  expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${classOf(breach)}[,\n]`))).toEqual([]);
 });
