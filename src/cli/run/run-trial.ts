@@ -42,9 +42,9 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   const work: Task['work'] = async (goOnAlone) => {
     using turn = await execution.pool.testbedStarts.take();
     if (!isNeeded(cell)) return counted.finish(undefined);
-    let kept: Runtime | undefined;
+    let keptServers: Runtime | undefined;
     const onKept = (servers: Runtime): void => {
-      kept = servers;
+      keptServers = servers;
     };
     const run = async (plan: typeof firstPlan, own: Pick<ExecuteOptions, 'seed' | 'turn'>): Promise<RunResult> => {
       using progress = counted.start(title);
@@ -52,8 +52,8 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     };
     const runAgain = async (number: number): Promise<RunResult> => {
       // `--keep` keeps only the servers of the last run.
-      await kept?.[Symbol.asyncDispose]().catch((error: unknown) => say(messageOf(error)));
-      kept = undefined;
+      await keptServers?.[Symbol.asyncDispose]().catch((error: unknown) => say(messageOf(error)));
+      keptServers = undefined;
       // The load of the other runs may have spoiled the earlier ones.
       if (number > retries) await goOnAlone();
       const seed = `${trialSeed}-${number}`;
@@ -65,7 +65,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       onRepeat: say,
     });
     if (result.tries) writeResult(result);
-    if (kept) say(keptInWords(kept));
+    if (keptServers) say(keptInWords(keptServers));
     counted.finish(result);
     await onResult(cell, trial, result);
   };

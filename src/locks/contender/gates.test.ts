@@ -21,7 +21,7 @@ it('an open gate is passed without a word', async () => {
   expect(events).toEqual(['beyond acquire']);
 });
 
-it('a closed one keeps whoever comes until it opens, and then stays open', async () => {
+it('a closed gate holds every asker until it opens, and then stays open', async () => {
   const { gates, events, pass } = stage();
   gates.close('acquire');
   const passing = pass('acquire');

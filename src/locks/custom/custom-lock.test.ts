@@ -45,8 +45,12 @@ it.each([
   let nodes = ['redis-1', 'redis-2', 'redis-3'];
   const find = async () => {
     const until = clock.now() + nanos(60_000);
-    const answers = nodes.map((node) => ({ node, said: 'granted', at: 0 }));
-    return { held: [{ token: 'mine', answers, isMinority: nodes.length < 3, until, latestEnd: until }], complete: true, from: clock.now() };
+    const inferredAnswers = nodes.map((node) => ({ node, said: 'granted', at: 0 }));
+    return {
+      held: [{ token: 'mine', inferredAnswers, isMinority: nodes.length < 3, until, latestEnd: until }],
+      complete: true,
+      from: clock.now(),
+    };
   };
   const lock = new ObservedCustomLock({
     driver: { acquire: async () => ({}) },

@@ -122,6 +122,7 @@ export class ObservedCustomLock implements Lock {
     }
   }
 
+  /** The driver reports only that it has the lock. Its token, its lease and the servers that granted it are read from its key afterwards. */
   async #granted({ token, fencing, validity, holder, shared }: DriverGrant): Promise<Granted> {
     const { key, clock } = this.#options;
     const enteredAt = clock.now();
@@ -151,7 +152,7 @@ export class ObservedCustomLock implements Lock {
           ...grant,
           token: lease.ownKey.token,
           ...this.#leaseOf(lease.ownKey, lease.from, reportedEnd),
-          answers: lease.ownKey.answers,
+          answers: lease.ownKey.inferredAnswers,
         };
       case 'over':
         return { ...grant, unknownLease: { reason: 'its lease was over when it said that it had the lock', since: this.#acquireStarted } };
@@ -247,7 +248,7 @@ const isHeldBy = ({ held }: LookupResult, token: string): boolean => held.some((
 /** Each server's answer to a late release: `1` where the key is gone. A changed value proves nothing, because the key's owner may have changed it. */
 const removalsBetween = (before: LookupResult, after: LookupResult, at: Nanos): readonly NodeAnswer[] => {
   const nodesWithKey = ({ held }: LookupResult): ReadonlySet<string> =>
-    new Set(held.flatMap(({ answers }) => answers.flatMap(({ node, said }) => (said === 'granted' ? [node] : []))));
+    new Set(held.flatMap(({ inferredAnswers }) => inferredAnswers.flatMap(({ node, said }) => (said === 'granted' ? [node] : []))));
   if (!after.complete) return [];
   const remaining = nodesWithKey(after);
   return [...nodesWithKey(before)].map((node) => ({ node, said: remaining.has(node) ? '0' : '1', at }));

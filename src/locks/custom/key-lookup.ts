@@ -23,8 +23,8 @@ interface NodeState {
 /** One value of the key, and the lease that belongs to it. */
 export interface HeldKey {
   readonly token: string;
-  /** What each server that grants locks says to this value. */
-  readonly answers: readonly NodeAnswer[];
+  /** No server was asked for the lock: one that has this value counts as having granted it. */
+  readonly inferredAnswers: readonly NodeAnswer[];
   /** Fewer servers have it than a lock needs. */
   readonly isMinority: boolean;
   /** The lease runs at least until `until`, and at most until `latestEnd`. `Infinity`: it has no end. */
@@ -81,9 +81,9 @@ export class KeyLookup implements AsyncDisposable {
       });
       // The lock is held for as long as a quorum of servers has the key.
       const left = nanos(leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0);
-      const answers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
+      const inferredAnswers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
       const atMost = leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + left + nanos(leaseStep);
-      return { token, answers, isMinority: copies.length < quorum, until: from + left, latestEnd: atMost, count: copies.length };
+      return { token, inferredAnswers, isMinority: copies.length < quorum, until: from + left, latestEnd: atMost, count: copies.length };
     });
     return {
       held: held.toSorted((one, other) => other.count - one.count || other.until - one.until),

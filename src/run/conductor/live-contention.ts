@@ -53,9 +53,9 @@ export class LiveContention {
     return this.#hasAsked && this.#hasEntered && !this.#seen;
   }
 
-  #meet(contender: string, key: string, own: Map<string, string>, others: ReadonlyMap<string, string>): void {
+  #meet(contender: string, key: string, own: Map<string, string>, rivals: ReadonlyMap<string, string>): void {
     own.set(contender, key);
-    this.#seen ||= [...others].some(([other, otherKey]) => other !== contender && otherKey === key);
+    this.#seen ||= [...rivals].some(([other, otherKey]) => other !== contender && otherKey === key);
   }
 
   #ended(contender: string): void {

@@ -142,7 +142,7 @@ describe('sentinel: who is silent is not waited for without end', () => {
   it('a primary', () => connectPast((cluster) => cluster.runtime.pause('redis-6', 'stop')));
 });
 
-it('postgres-row: whoever gets no answer to COMMIT does not know whether that has stored anything', async () => {
+it('postgres-row: a holder without an answer to COMMIT does not know whether its write is stored', async () => {
   await withCluster('local', { topologies: ['postgresql-single'], apart: [] }, async (cluster) => {
     const [link] = cluster.links;
     /** COMMIT, or the answer to it, does not arrive. @returns what is stored then */
@@ -313,7 +313,7 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   },
   'postgres-row-autocommit': async (one, other) => {
     const tokens = [await tokenOf(one), await tokenOf(other)] as const;
-    // Each statement is stored at once, whoever has read what by then.
+    // Each statement is stored at once, whatever the other contenders have read.
     expect(await one.resource?.write(KEY, tokens[0], 'a')).toEqual({ outcome: 'done', value: '' });
     expect(await other.resource?.write(KEY, tokens[1], 'b')).toEqual({ outcome: 'done', value: 'a' });
   },

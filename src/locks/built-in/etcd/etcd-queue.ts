@@ -159,7 +159,7 @@ const connect =
 export const etcdQueue: LockDefinition = {
   ...etcd,
   name: 'etcd-queue',
-  sentence: 'A queue on etcd: whoever wants the lock has a key in it, and the oldest has the lock.',
+  sentence: 'A queue on etcd: each contender has a key in it, and the oldest key has the lock.',
   options: QUEUE_OPTIONS,
   connect: connect({}),
 };
@@ -174,6 +174,6 @@ export const BROKEN_ETCD: readonly LockDefinition[] = [
   // etcd-io/jetcd #291.
   broken('etcd-stays-in-line', 'who gives up waiting stays in line', connect({ keepsEntry: true })),
   // redisson/redisson #4595.
-  broken('etcd-long-lease', 'its lease lasts for an hour, and so does the place of whoever dies in line', connect({ lease: 3_600_000 })),
+  broken('etcd-long-lease', 'its lease lasts for an hour, and so does the place of a dead waiter', connect({ lease: 3_600_000 })),
   broken('etcd-trusts-the-one-before', 'when the one before it has gone, it takes that for its turn', connect({ skipsCheck: true })),
 ];

@@ -22,7 +22,7 @@ export const BROKEN_REDLOCKS: readonly LockDefinition[] = [
   broken('redlock-wall-clock', 'the time that acquiring took is measured with the wall clock', { validity: 'wall' }),
   broken('redlock-release-granted', 'a failed attempt is taken back only where the grant was heard of', { rollback: 'where granted' }),
   broken('redlock-no-release', 'a failed attempt is not taken back', { rollback: 'nowhere' }),
-  broken('redlock-blind-take-back', "a failed attempt is taken back with a plain DEL, whoever's the key is", {
+  broken('redlock-blind-take-back', "it undoes a failed attempt with a plain DEL, also of another holder's key", {
     rollback: 'everywhere, blindly',
   }),
   broken('redlock-plain-del', "a release deletes the key, even if it is another contender's", { release: 'blind' }),

@@ -8,7 +8,7 @@ import { hasServersFor } from '../has-servers.fixture.ts';
 const EVERYBODY = [int(1), int(31), text('world'), text('anyone')];
 const EPHEMERAL = int(1);
 
-it('a lock of one node is called the same whoever has it, and its session tells whose it is', async () => {
+it('a lock of one node has one name for all holders, and its session identifies the owner', async () => {
   await withCluster('local', { topologies: ['zookeeper-single'], apart: [] }, async (cluster) => {
     const address = cluster.addresses.get('zookeeper-0') as Address;
     const { server } = cluster.node('zookeeper-0');
