@@ -15,14 +15,14 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['{src,tests,bench}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', '**/*.e2e.test.ts', '**/mutants.test.ts'],
+          exclude: ['**/node_modules/**', '**/*.e2e.test.ts'],
+          tags: [{ name: 'full', description: 'The default check leaves it out.' }],
           // Loading all modules again for each file would take longer than the tests.
           isolate: false,
           // Ends a test that hangs. A busy machine stays far below it.
           testTimeout: 60_000,
         },
       },
-      { test: { name: 'mutants', include: ['src/**/mutants.test.ts'], hookTimeout: 300_000 } },
       {
         test: {
           name: 'e2e',

@@ -15,6 +15,8 @@ export interface TestJob {
   readonly tests?: readonly string[];
   /** Only tests with the tag `quick`. */
   readonly quick?: boolean;
+  /** All tests but those with the tag `full`. */
+  readonly withoutFull?: boolean;
 }
 
 export type FileJob = TestJob & { readonly file: string };
@@ -41,8 +43,7 @@ const partOf = (file: string): string | undefined => Object.entries(END_TO_END).
 
 /** The slowest first. */
 const codeJobs = (full: boolean): Job[] => [
-  { project: 'unit' },
-  ...(full ? [{ project: 'mutants' }] : []),
+  { project: 'unit', withoutFull: !full },
   ...['lint:types', 'lint:imports', 'lint:unused', 'lint:style'].map((script) => ({ script })),
 ];
 

@@ -7,7 +7,7 @@ import { program } from 'commander';
 import type { Runs } from '../../src/report/report.ts';
 import { historyNames, judgeHistory, NET, pinPath, readHistory, storeHistory } from './histories.ts';
 import { addToIndex } from './index-page.ts';
-import { allPairs, nameOf, type Pair, SEED } from './pairs.ts';
+import { missingPairs, nameOf, type Pair, SEED } from './pairs.ts';
 import { pinOf } from './pin.ts';
 
 const CLI = join(NET, '..', '..', 'dist', 'bin', 'redlock-chaos.js');
@@ -33,7 +33,6 @@ const recordLock = async (lock: string, scenarios: readonly string[]): Promise<v
     if (stdout === '') return fail(`${lock}: not recorded: ${stderr.trim()}`);
     const { runs, skipped, failure } = JSON.parse(stdout) as Runs;
     if (runs.length + skipped.length < scenarios.length) fail(`${lock}: not all scenarios were run: ${failure}`);
-    // Only a run shows that some pairs do not fit, such as `late-release` on a lock that never expires.
     for (const pair of skipped) process.stdout.write(`${nameOf(pair)}: skipped: ${pair.reason}\n`);
     for (const run of runs) {
       if (run.asExpected) await keep(nameOf(run), resolve(cwd, run.folder));
@@ -47,7 +46,7 @@ const recordLock = async (lock: string, scenarios: readonly string[]): Promise<v
 const matches = (pair: Pair, name: string): boolean => [pair.scenario, pair.lock, `${pair.scenario}.${pair.lock}`].includes(name);
 
 const record = async (names: readonly string[], { missing }: { readonly missing?: true }): Promise<void> => {
-  const all = allPairs();
+  const all = missingPairs([]);
   const unknown = names.find((name) => !all.some((pair) => matches(pair, name)));
   if (unknown !== undefined) program.error(`${unknown} is no scenario, lock or pair such as failover.sentinel`);
   const recorded = missing ? historyNames() : [];

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { BREACH_NAMES, classOf } from '../../src/model/failures.ts';
 import { historyNames, judgeHistory, pinPath, readPin } from './histories.ts';
 import { readIndex } from './index-page.ts';
+import { missingPairs, nameOf } from './pairs.ts';
 import { pinOf } from './pin.ts';
 
 /** The released fields of a finding. */
@@ -24,9 +25,10 @@ const FIELDS = [
 
 const names = historyNames();
 
-const isOfPair = (name: string): boolean => ['built-in/', 'before-the-tap/'].some((folder) => name.startsWith(folder));
+const isOld = (name: string): boolean => name.startsWith('before-the-tap/');
+const isOfPair = (name: string): boolean => name.startsWith('built-in/') || isOld(name);
 
-it.each(names)('%s is judged as pinned', async (name) => {
+const isJudgedAsPinned = async (name: string): Promise<void> => {
   const judged = await judgeHistory(name);
   await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(name));
   // Holds and causes stay inside the judge.
@@ -34,6 +36,13 @@ it.each(names)('%s is judged as pinned', async (name) => {
   expect(fields.filter((field) => !FIELDS.includes(field))).toEqual([]);
   // A scenario states its outcome, so `-u` cannot pin another one.
   if (isOfPair(name)) expect(judged.asExpected).toBe(true);
+};
+
+it.each(names.filter((name) => !isOld(name)))('%s is judged as pinned', isJudgedAsPinned);
+it.each(names.filter(isOld))('%s is judged as pinned', { tags: ['full'] }, isJudgedAsPinned);
+
+it('every built-in pair has a history', () => {
+  expect(missingPairs(names).map(nameOf)).toEqual([]);
 });
 
 it('the index describes every history of a custom lock or a mended verdict', () => {
@@ -41,6 +50,9 @@ it('the index describes every history of a custom lock or a mended verdict', () 
 });
 
 it('every breach appears in some pin', () => {
-  const pins = names.map(readPin).join('');
+  const pins = names
+    .filter((name) => !isOld(name))
+    .map(readPin)
+    .join('');
   expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${classOf(breach)}[,\n]`))).toEqual([]);
 });

@@ -17,14 +17,19 @@ export const nameOf = ({ scenario, lock }: Pair): string => `built-in/${scenario
 /** A lock that promises more than a mutex is recorded only in these. */
 const FOR_EVERY_PROMISE = ['baseline', 'pause-holder', 'failover', 'holder-power-loss'];
 
-/** Each scenario with the locks that it names, and with every other sound lock that fits. */
-export const allPairs = (): Pair[] =>
+/** Only a run shows that these do not fit: their locks never expire. */
+const SKIPPED_IN_RUN = ['built-in/late-release.postgres-row', 'built-in/late-release.postgres-session'];
+
+/** Each scenario with the locks that it names, and with every other sound lock that fits, unless their history is among `recorded`. */
+export const missingPairs = (recorded: readonly string[]): Pair[] =>
   SCENARIOS.flatMap((scenario) => {
-    const broken = (scenario.broken ?? []).map(({ lock }) => lock);
-    const fitting = SOUND_LOCKS.filter(({ contract }) => !contract || FOR_EVERY_PROMISE.includes(scenario.name))
-      .map(({ name }) => name)
-      .filter((lock) => fits(scenario, lock));
-    return [...new Set([...scenario.locks, ...broken, ...fitting])].map((lock) => ({ scenario: scenario.name, lock }));
+    const isMissing = (lock: string): boolean =>
+      ![recorded, SKIPPED_IN_RUN].some((names) => names.includes(nameOf({ scenario: scenario.name, lock })));
+    const named = [...scenario.locks, ...(scenario.broken ?? []).map(({ lock }) => lock)];
+    const sound = SOUND_LOCKS.filter(({ contract }) => !contract || FOR_EVERY_PROMISE.includes(scenario.name)).map(({ name }) => name);
+    return [...new Set([...named, ...sound])]
+      .filter((lock) => isMissing(lock) && (named.includes(lock) || fits(scenario, lock)))
+      .map((lock) => ({ scenario: scenario.name, lock }));
   });
 
 const fits = (scenario: Scenario, lock: string): boolean => {
