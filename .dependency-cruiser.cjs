@@ -5,7 +5,7 @@ const LEVELS = {
   src: [['model'], ['history'], ['servers'], ['locks', 'judge'], ['report'], ['run'], ['cli']],
   'src/servers': [['runtime'], ['links'], ['kinds']],
   'src/locks': [['built-in'], ['custom'], ['contender']],
-  'src/judge': [['checkers'], ['duties'], ['verdict'], ['baseline'], ['cause'], ['explain'], ['logs']],
+  'src/judge': [['checkers'], ['duties'], ['cause'], ['verdict'], ['baseline'], ['explain'], ['logs']],
   'src/run': [['faults'], ['nemesis'], ['planning'], ['testbed'], ['service'], ['preflight', 'conductor'], ['hunt']],
   'src/judge/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
   'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['scorecard'], ['terminal', 'formats', 'html']],
