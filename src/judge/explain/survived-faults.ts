@@ -22,7 +22,7 @@ export interface SurvivedFault {
   readonly nodes: readonly string[];
   /** Nodes by the kind of fault that hit them. */
   readonly hits: Map<string, Set<string>>;
-  /** Nodes without its key: silenced ones, and those that have granted the lock to another contender since. */
+  /** Nodes without its key: they were silenced, or have granted the lock to another contender since. */
   readonly lostOn: Set<string>;
   /** Attempts of other contenders until the end of the lease. None was granted. */
   attempts: number;

@@ -34,9 +34,9 @@ export class BlindSpot {
   before<F extends Finding>(findings: readonly F[]): readonly F[] {
     if (!this.#start) return findings;
     const since = this.#start.type === 'tap-overloaded' ? this.#start.from : this.#start.at;
-    const kept = findings.filter(({ to }) => to !== undefined && to < since);
-    this.#hasDropped ||= kept.length < findings.length;
-    return kept;
+    const complete = findings.filter(({ to }) => to !== undefined && to < since);
+    this.#hasDropped ||= complete.length < findings.length;
+    return complete;
   }
 
   /** Call it after `before` has seen the breaches. The holds of a service come from its requests, and so does all that its checks find. */

@@ -1,4 +1,6 @@
 /** The words that every report has for how a run came out. docs/verdicts.md explains them. */
+
+import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { CheckName } from '../../model/failures.ts';
 import { topologyInWords } from '../../model/topology.ts';
@@ -54,7 +56,7 @@ export const hitsLimit = (run: RunResult): boolean =>
 
 /** A custom lock is expected to hold. What its scenario or a baseline tolerates beside that is a long list of check names. */
 export const expectedInWords = (run: RunResult): string =>
-  isCustomLock(run) ? run.expected.replace(/^holds, or .*/, 'holds, or a tolerated failure') : run.expected;
+  isCustomLock(run) && alternativesIn(run.expected).length > 1 ? 'holds, or a tolerated failure' : run.expected;
 
 /** The word, and whether that was expected. `remark` is a clause, or stands in parentheses. */
 export const verdictInWords = (run: RunResult): { readonly word: VerdictWord; readonly remark: string } => {
@@ -106,7 +108,7 @@ export const ACCEPTING = '--expect violated';
 
 /** A known-broken lock failed in a scenario that has no expectation of its own for it. */
 export const isKnownBroken = (result: RunResult): boolean =>
-  result.verdict === 'violated' && !result.asExpected && /^holds\b/.test(result.expected) && isBroken(result);
+  result.verdict === 'violated' && !result.asExpected && alternativesIn(result.expected)[0] === 'holds' && isBroken(result);
 
 /** Why a violation was expected. Every lock that expires can be held for too long, whatever servers it is on. */
 const whyExpected = (result: RunResult): string => {

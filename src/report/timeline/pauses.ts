@@ -4,7 +4,7 @@ import type { Nanos } from '../../model/time.ts';
 
 /**
  * gate: held by the test before an attempt. kept: held by the test inside the critical section.
- * blocked: the process ran, but its event loop did not. stopped: the process hardly ran. On a busy machine, the two cannot be told apart.
+ * blocked: the process ran, but its event loop did not. stopped: the process hardly ran. On a busy machine, the two cannot be distinguished.
  */
 export type ContenderPause = 'gate' | 'kept' | 'stopped' | 'blocked';
 

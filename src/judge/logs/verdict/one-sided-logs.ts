@@ -20,7 +20,7 @@ const hasOnlyThreads = ({ logs, workers }: JudgedLogs): boolean =>
       wording.plainLocks !== undefined && wording.asked.who === undefined && !roles.some(({ who }) => who.some(namesProcess)),
   );
 
-/** Two workers that log in step cannot be told from a log and its copy. */
+/** Two workers that log in step cannot be distinguished from a log and its copy. */
 export const hasOnlyCopies = ({ logs, workers }: JudgedLogs): boolean =>
   workers.count === 1 && logs.some(({ reading }) => reading.hasCopies);
 
