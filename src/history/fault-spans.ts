@@ -4,9 +4,7 @@ import type { EventOf } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
-import { longestWithin } from './time-span.ts';
-
-const NEVER = Number.POSITIVE_INFINITY;
+import { longestWithin, NEVER } from './time-span.ts';
 
 /** A phase that has not happened has the time `Infinity`. */
 export interface FaultSpan {
@@ -57,14 +55,24 @@ export const longestOf = (faults: readonly FaultSpan[], from: Nanos, to: Nanos):
     to,
   );
 
-/** A fault of a process hits all its askers. */
-const isAimedAt = (fault: FaultSpan, targets: readonly string[]): boolean =>
-  targets.some((target) => fault.targets.includes(processOf(target)));
+/**
+ * How far from a process a fault may be to count as its disturbance. Each reach includes the ones before it.
+ * - `process`: the process itself, with all its askers.
+ * - `links`: its links to the lock's servers.
+ * - `servers`: everything but other contenders and their links.
+ */
+export type Reach = 'process' | 'links' | 'servers';
 
 export class FaultSpans {
   /** In the order in which they began. */
   readonly all: FaultSpan[] = [];
   readonly #lasting = new Map<string, FaultSpan>();
+  readonly #nodes: readonly string[];
+
+  /** `nodes`: the lock's servers. */
+  constructor(nodes: readonly string[] = []) {
+    this.#nodes = nodes;
+  }
 
   /** Faults that are not healed yet. If a step has several, the latest. */
   get lasting(): readonly FaultSpan[] {
@@ -81,15 +89,14 @@ export class FaultSpans {
     return this.all.filter(({ injectLine, healedLine }) => injectLine <= toLine && healedLine >= fromLine);
   }
 
-  /** Whether a fault of one of these nodes, links or contenders acted between these lines. */
-  hit(targets: readonly string[], fromLine: number, toLine: number): boolean {
-    return this.between(fromLine, toLine).some((fault) => isAimedAt(fault, targets));
-  }
-
-  /** The faults of this contender and of its links. */
-  ofContender(contender: string, nodes: readonly string[]): readonly FaultSpan[] {
-    const targets = [contender, ...linksOf(contender, nodes)];
-    return this.all.filter((fault) => isAimedAt(fault, targets));
+  /** The faults that may have disturbed this contender between `from` and `to`. */
+  disturbing(contender: string, reach: Reach, from: Nanos = -NEVER, to: Nanos = NEVER): readonly FaultSpan[] {
+    const process = processOf(contender);
+    const isWithinReach = (target: string): boolean =>
+      reach === 'servers'
+        ? sourceOf(target) === process || !isContenderName(sourceOf(target))
+        : target === process || (reach === 'links' && linksOf(process, this.#nodes).includes(target));
+    return this.all.filter(({ targets, injectAt, healedAt }) => injectAt <= to && healedAt >= from && targets.some(isWithinReach));
   }
 
   /** @returns the fault that this line is about */

@@ -3,6 +3,7 @@ import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SHORTEST_GAP } from '../model/tolerances.ts';
+import type { Snapshot } from './snapshots.ts';
 
 /** A contender removed or extended a key that belonged to another. */
 export interface Theft {
@@ -57,16 +58,10 @@ export interface Grant {
   /** The process was paused between the deciding reply and the `ok`; or between `invoke` and the first reply, if the lock does not report its start. */
   pausedInAcquire: boolean;
   readonly thefts: Theft[];
-  /** For a lock with a ttl: when a majority was last seen to have its unexpired key. A lock may renew its key without reporting it. */
-  keyLiveAt: Nanos | undefined;
-  /** For a lock without a ttl: when its key was last seen. Only a key that was seen before can be found missing. */
-  keySeenAt: Nanos | undefined;
-  /** The key belongs to a session, whose end cannot be predicted. */
-  isSessionKey: boolean;
-  /** When its key was first found on no node. */
-  keyGoneAt: Nanos | undefined;
-  /** When the deciding servers were first seen without its key although the lease was running. */
-  lostAt: Nanos | undefined;
+  /** The snapshots of its key, until its hold has ended and another grant has followed. */
+  readonly snapshots: Snapshot[];
+  /** Undefined until its contender enters. */
+  hold: Hold | undefined;
   /** When its first release was sent. */
   releaseInvokedAt: Nanos | undefined;
   /** When a release succeeded; otherwise `Infinity`. */
@@ -96,8 +91,10 @@ export interface Hold extends Claim {
   readonly lossReported: boolean;
   /** The latest possible end of its lease, as the servers showed it at the `exit`; undefined if they were not asked, or did not tell. */
   readonly leaseEnd: Nanos | undefined;
-  /** For the hold of a self-driven program: when its key expires, as last observed. */
-  readonly keyEnd: Nanos | undefined;
+  /** Its `exit` came at an unknown time after the program had left. `killed`: a fault was killing the program, and it hung up first. */
+  readonly abandoned: 'left' | 'killed' | undefined;
+  /** The snapshots that may show its key. For a hold with a grant, those of the grant. */
+  readonly snapshots: readonly Snapshot[];
   readonly endAt: Nanos;
   readonly endLine: number;
 }

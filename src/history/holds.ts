@@ -10,17 +10,18 @@
 
 import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
-import { endedIncarnation, incarnationName, processOf } from '../model/life.ts';
+import { effectsOf } from '../model/fault-kinds.ts';
+import { endedIncarnation, incarnationName } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
-import { applyObservation } from './apply-observation.ts';
 import type { FaultSpans } from './fault-spans.ts';
-import { type Grant, type Hold, isPausedBy, type Theft } from './grant.ts';
-import { type LostLock, LostLocks } from './lost-locks.ts';
-import { LastSign, OpenHold, type Position } from './open-hold.ts';
+import { type Grant, type Hold, isPausedBy, replies, type Theft } from './grant.ts';
+import { LastSign, OpenHold } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
 import { RunPeriods } from './run-periods.ts';
 import type { ServerState } from './server-state.ts';
+import { keysWith, type Snapshot } from './snapshots.ts';
+import { type Moment, NEVER } from './time-span.ts';
 
 export {
   decisionOf,
@@ -34,9 +35,6 @@ export {
   type Theft,
 } from './grant.ts';
 
-import { RECORDING_LAG } from '../model/tolerances.ts';
-
-export type { LostLock } from './lost-locks.ts';
 export type { InvokedOperation } from './pending-operations.ts';
 
 /** What one line changed. */
@@ -45,8 +43,6 @@ export interface HoldChange {
   readonly opened?: Hold;
   readonly closed?: readonly Hold[];
   readonly stolen?: readonly Theft[];
-  /** Locks lost while their holders are in the critical section. */
-  readonly lost?: readonly LostLock[];
 }
 
 interface ContenderState {
@@ -75,6 +71,8 @@ interface KeyState {
   readonly open: OpenHold[];
   readonly owners: Owners;
   lastGrant: Grant | undefined;
+  /** The contender that was last granted each token. */
+  readonly tokens: Map<string, string>;
 }
 
 const NONE: readonly Hold[] = [];
@@ -99,23 +97,24 @@ export class Holds {
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
 
+  /** The line of the first snapshot that showed the token of a grant as the value of its key. */
+  storesTokensSince = NEVER;
+
   /** Undefined unless the work is due once in each period. */
   readonly periods: RunPeriods | undefined;
 
   readonly #contract: Contract;
   readonly #selfDriven: boolean;
-  readonly #hasHiddenLease: boolean;
+  readonly #faults: FaultSpans;
   readonly #servers: ServerState;
-  readonly #lostLocks: LostLocks;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
     this.#ttl = begin.ttl;
     this.#contract = begin.contract ?? MUTEX;
     this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
     this.#selfDriven = begin.work ?? false;
-    this.#hasHiddenLease = begin.askedTtl !== undefined;
+    this.#faults = faults;
     this.#servers = servers;
-    this.#lostLocks = new LostLocks(begin, faults, servers);
   }
 
   /** The open holds of a key. */
@@ -133,6 +132,11 @@ export class Holds {
     const open = this.open(key);
     if (open.length === 0) return true;
     return blockersOf(this.#contract, { shared, permits: open[0]?.permits, period: this.periods?.numberAt(this.#now) }, open).length === 0;
+  }
+
+  /** Whether another contender was granted this value of the hold's key. */
+  isRivalToken(value: string, { key, contender }: Hold): boolean {
+    return (this.#keys.get(key)?.tokens.get(value) ?? contender) !== contender;
   }
 
   /** Holds without an end and operations without an outcome, as of the last line. */
@@ -174,7 +178,7 @@ export class Holds {
     return [hold];
   }
 
-  #closeAll(state: ContenderState, where: Position): readonly Hold[] {
+  #closeAll(state: ContenderState, where: Moment): readonly Hold[] {
     const holds = [...state.holds.values()];
     for (const hold of holds) this.#close(state, hold, 'death', where);
     return holds;
@@ -200,11 +204,8 @@ export class Holds {
         // A pause of the program itself does not delay its contender, which talks to the servers.
         if (!event.program) this.#gap(state, event);
         return undefined;
-      case 'observed':
-        return this.#observed(event);
       case 'change':
         this.#keys.get(event.key)?.owners.changed(event);
-        if (this.#hasHiddenLease) this.#rewritten(event);
         return undefined;
       case 'milestone':
         if (event.what === 'promoted' && event.node !== undefined)
@@ -243,6 +244,7 @@ export class Holds {
       open: [],
       owners: new Owners(this.#servers.isReplicatedQuorum),
       lastGrant: undefined,
+      tokens: new Map(),
     };
     this.#keys.set(key, state);
     return state;
@@ -286,7 +288,7 @@ export class Holds {
 
   #granted(state: ContenderState, event: EventOf<'ok'>, invoked: InvokedOperation | undefined, line: number): Grant {
     const start = event.start ?? invoked?.event.at ?? event.at;
-    const firstLeaseEnd = Math.min(this.#leaseEndFrom(start), event.until ?? Number.POSITIVE_INFINITY);
+    const firstLeaseEnd = Math.min(this.#leaseEndFrom(start), event.until ?? NEVER);
     const grant: Grant = {
       contender: event.writer,
       incarnation: event.incarnation,
@@ -308,13 +310,10 @@ export class Holds {
       extensions: [],
       pausedInAcquire: false,
       thefts: [],
-      keyLiveAt: undefined,
-      keySeenAt: undefined,
-      isSessionKey: false,
-      keyGoneAt: undefined,
-      lostAt: undefined,
+      snapshots: [],
+      hold: undefined,
       releaseInvokedAt: undefined,
-      releaseConfirmedAt: Number.POSITIVE_INFINITY,
+      releaseConfirmedAt: NEVER,
       releasedAt: undefined,
     };
     grant.pausedInAcquire = endingAfter(state.gaps, grant.invokedAt, ({ at }) => at).some((gap) => isPausedBy(grant, gap));
@@ -323,13 +322,14 @@ export class Holds {
     state.latestGrants.set(grant.key, grant);
     const keyState = this.#key(grant.key);
     keyState.lastGrant = grant;
+    keyState.tokens.set(grant.token, grant.contender);
     keyState.owners.attempted(grant);
     return grant;
   }
 
   /** The end of a lease that was requested at `start`. */
   #leaseEndFrom(start: Nanos): Nanos {
-    return this.#ttl === undefined ? Number.POSITIVE_INFINITY : start + nanos(this.#ttl);
+    return this.#ttl === undefined ? NEVER : start + nanos(this.#ttl);
   }
 
   #extended(state: ContenderState, event: Outcome): void {
@@ -342,17 +342,10 @@ export class Holds {
     if (event.type !== 'ok') return;
     extension.confirmed = true;
     extension.answeredAt = event.at;
-    extension.end = Math.min(extension.end, event.until ?? Number.POSITIVE_INFINITY);
+    extension.end = Math.min(extension.end, event.until ?? NEVER);
     // Answers may arrive out of order. The extension that was sent last decides.
     const { end = grant.leaseEnd } = grant.extensions.findLast(({ confirmed }) => confirmed) ?? {};
     grant.leaseEnd = Math.min(end, grant.releaseConfirmedAt);
-  }
-
-  /** A holder renews a lease in the value by writing that value again. */
-  #rewritten({ what, by, key, at }: EventOf<'change'>): void {
-    const grant = what === 'overwritten' ? this.open(key).find(({ contender }) => processOf(contender) === by)?.grant : undefined;
-    if (grant && at - grant.okAt > RECORDING_LAG)
-      grant.extensions.push({ op: 0, sentAt: at, end: Number.POSITIVE_INFINITY, confirmed: true, answers: [] });
   }
 
   #released(state: ContenderState, { type, key, at }: Outcome): void {
@@ -369,6 +362,7 @@ export class Holds {
     const owners = hasOneHolder(this.#contract) ? this.#keys.get(event.key)?.owners : undefined;
     const stolen =
       invoked && event.answers && owners && event.key !== state.unownedKey ? owners.stolenBy(event, invoked.event.at, line) : [];
+    for (const theft of stolen) theft.owner.thefts.push(theft);
     return stolen.length > 0 ? { stolen } : undefined;
   }
 
@@ -401,6 +395,7 @@ export class Holds {
     state.holds.set(event.key, hold);
     this.#key(event.key).open.push(hold);
     this.all.push(hold);
+    if (context.grant) context.grant.hold = hold;
     return hold;
   }
 
@@ -420,12 +415,19 @@ export class Holds {
     if (supersededHold?.key === event.key && supersededHold.op === event.op && hold.op !== event.op) return undefined;
     hold.lossReported = event.lost === true;
     hold.leaseEnd = event.leaseEnd;
-    if (!event.left) hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign);
+    if (event.left) hold.abandoned = this.#isBeingKilled(event) ? 'killed' : 'left';
+    else hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign);
     this.#close(state, hold, 'exit', { at: event.at, line });
     return { closed: [hold] };
   }
 
-  #close(state: ContenderState, hold: OpenHold, how: 'exit' | 'death', where: Position): void {
+  #isBeingKilled({ writer, at }: EventOf<'exit'>): boolean {
+    return this.#faults
+      .disturbing(writer, 'process', at, at)
+      .some(({ kind, provedAt }) => effectsOf(kind).killsContender && at <= provedAt);
+  }
+
+  #close(state: ContenderState, hold: OpenHold, how: 'exit' | 'death', where: Moment): void {
     hold.close(how, where);
     state.holds.delete(hold.key);
     const keyState = this.#key(hold.key);
@@ -446,16 +448,27 @@ export class Holds {
     return state && { closed: this.#closeAll(state, { at: event.at, line }) };
   }
 
-  /** The last grant is included, since its holder may have left before the observation was written. */
-  #observed(observation: EventOf<'observed'>): HoldChange | undefined {
-    const keyState = this.#keys.get(observation.key);
-    if (!keyState) return undefined;
-    for (const grant of new Set([keyState.lastGrant, ...keyState.open.map((hold) => hold.grant)]))
-      if (grant) applyObservation(grant, observation, this.#ttl);
-    // The key is that of the latest hold, if any.
-    if (this.#selfDriven) keyState.open.at(-1)?.observed(observation);
-    const lost = this.#lostLocks.observed(observation, keyState.open);
-    return lost.length > 0 ? { lost } : undefined;
+  /** Gives a snapshot to the holds that it may show. The last grant is included, since its holder may have left before the snapshot was written. */
+  attach(snapshot: Snapshot): void {
+    const { open = [], lastGrant } = this.#keys.get(snapshot.key) ?? {};
+    for (const grant of new Set([lastGrant, ...open.map((hold) => hold.grant)])) {
+      if (!grant || snapshot.from < grant.okAt) continue;
+      grant.snapshots.push(snapshot);
+      const own = grant.token === '' ? [] : keysWith(snapshot, grant.token);
+      if (own.length > 0) this.storesTokensSince = Math.min(this.storesTokensSince, snapshot.line);
+      this.#dateByExpiry(grant, snapshot.from + nanos(Math.min(...own.flatMap(({ pttl }) => pttl ?? []))));
+    }
+    // A self-driven program has no grants. The key is that of its latest hold, if any.
+    const latest = open.at(-1);
+    if (this.#selfDriven && latest && snapshot.from >= latest.enterAt) latest.snapshots.push(snapshot);
+  }
+
+  /** A lock that retries internally may not report which attempt won. Unless its key was extended, it was set one ttl before it expires. */
+  #dateByExpiry(grant: Grant, expiry: Nanos): void {
+    if (this.#ttl === undefined || grant.startReported || grant.extensions.length > 0 || expiry === NEVER) return;
+    grant.start = Math.max(grant.start, Math.min(expiry - nanos(this.#ttl), replies(grant).first));
+    grant.firstLeaseEnd = Math.min(this.#leaseEndFrom(grant.start), grant.until ?? NEVER);
+    grant.leaseEnd = Math.min(grant.firstLeaseEnd, grant.releaseConfirmedAt);
   }
 
   #gap(state: ContenderState, gap: EventOf<'gap'>): void {

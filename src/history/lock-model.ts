@@ -11,10 +11,10 @@ import { arrangementOf, isRedis } from './quorum.ts';
  * `unseen`: attempts are recorded, but no server shows the holder: its protocol is unknown, or the key has several holders.
  * `self-driven`: programs record only their `enter` and `exit`.
  */
-export type Evidence = 'grants' | 'unseen' | 'self-driven';
+export type HoldSource = 'grants' | 'unseen' | 'self-driven';
 
 export interface LockModel {
-  readonly evidence: Evidence;
+  readonly evidence: HoldSource;
   /** The length of a lease; undefined if grants do not expire. */
   readonly lease: Nanos | undefined;
   /** How long a session lasts without a sign of its owner. On unknown servers it is an estimate. */

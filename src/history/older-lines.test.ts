@@ -17,6 +17,7 @@ it.each([
   ['SET "my \\"orders\\"" c1', 'nil', [{ keys: ['my "orders"', 'c1'] }, {}, { refused: true }]],
   ['WAIT 2 100', '1', [{ replicas: 2 }, {}, { replicas: 1 }]],
   ['INCR orders', 'QUEUED', [{}, { adds: true }, { deferred: true }]],
+  ['ZADD orders NX 1798326065445 c1', '1', [{}, { score: 1_798_326_065_445 }, {}]],
   ['EXEC', 'LOADING the data', [{ commits: true }, {}, { errorKind: 'unready' }]],
   ['script 3f2a1b orders', 'NOSCRIPT No script', [{}, {}, { errorKind: 'unknown-script' }]],
 ])('derives the facts of %s and %s', (text, answer, facts) => {

@@ -8,6 +8,7 @@ import type { EventOf, HistoryEvent } from '../model/event.ts';
 const WAIT = /^WAIT ([1-9]\d*)/i;
 const UNREADY = /^(LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|TRYAGAIN|OOM|MISCONF|BUSY)/;
 const ADDING = /^(H?INCR|DECR|ZINCR|APPEND|SETRANGE|SETBIT|[LR]P(USH|OP)|LREM)/i;
+const SCORING = /^ZADD \S+ (?:[A-Z]{2} )*([\d.]+) \S+$/i;
 
 /** Any word after the command may be a key. A word with a space stands in quotes. */
 const wordsIn = (text: string): string[] =>
@@ -31,6 +32,11 @@ const replyFacts = ({ text, error }: EventOf<'reply'>, request: string): Partial
   };
 };
 
+const changeFacts = (command: string): Partial<EventOf<'change'>> => {
+  const score = Number(SCORING.exec(command)?.[1]);
+  return { ...(ADDING.test(command) && { adds: true }), ...(Number.isFinite(score) && { score }) };
+};
+
 /** @returns a function for the lines of one history, in their order. It leaves today's lines as they are. */
 export const upgradeOfLines = (): ((event: HistoryEvent) => HistoryEvent) => {
   const olderRequests = new Map<number | undefined, string>();
@@ -42,6 +48,6 @@ export const upgradeOfLines = (): ((event: HistoryEvent) => HistoryEvent) => {
     if (olderRequests.size === 0 || (event.type !== 'reply' && event.type !== 'change')) return event;
     const request = olderRequests.get(event.request) ?? '';
     if (event.type === 'reply') return { ...replyFacts(event, request), ...event };
-    return ADDING.test(event.command ?? request) ? { ...event, adds: true } : event;
+    return { ...changeFacts(event.command ?? request), ...event };
   };
 };

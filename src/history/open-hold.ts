@@ -1,16 +1,12 @@
 /** A hold that is being read from the history: certain up to the last line that proves its contender alive. */
 import type { EventOf } from '../model/event.ts';
-import { type Nanos, nanos } from '../model/time.ts';
+import type { Nanos } from '../model/time.ts';
 import type { Grant, Hold } from './grant.ts';
-
-/** A line of the file, and its time. */
-export interface Position {
-  readonly line: number;
-  readonly at: Nanos;
-}
+import type { Snapshot } from './snapshots.ts';
+import type { Moment } from './time-span.ts';
 
 /** The last line that proves a contender alive: one of its own, or a `kill` line about it. */
-export class LastSign implements Position {
+export class LastSign implements Moment {
   line = 0;
   at: Nanos = 0;
   /** Only for a contender that runs a program: the last line that proves the program inside. `gap`, `gate` and `exit` lines do not, since the program may have left by then. */
@@ -52,12 +48,12 @@ export class OpenHold implements Hold {
   end: Hold['end'] = 'open';
   lossReported = false;
   leaseEnd: Nanos | undefined;
-  keyEnd: Nanos | undefined;
-  #keyValue: string | undefined;
+  abandoned: Hold['abandoned'];
+  readonly snapshots: Snapshot[];
   endAt: Nanos;
   endLine: number;
   /** While the hold is open, the sign of its contender, which moves on with every line. */
-  #sign: Position;
+  #sign: Moment;
   /** The contender runs a program and checks on it now and then. Only those checks prove that the program was still inside. */
   readonly #isProgram: boolean;
 
@@ -72,6 +68,7 @@ export class OpenHold implements Hold {
     this.key = key;
     this.op = op;
     this.grant = grant;
+    this.snapshots = grant?.snapshots ?? [];
     this.keylessSince = keylessSince;
     this.shared = shared;
     this.permits = permits;
@@ -97,17 +94,7 @@ export class OpenHold implements Hold {
     if (this.#isProgram) this.#sign = { line: Math.max(insideLine, this.enterLine), at: Math.max(insideAt, this.enterAt) };
   }
 
-  /** The first value that the servers show during the hold is taken for its own. */
-  observed({ nodes, from }: EventOf<'observed'>): void {
-    if (from < this.enterAt) return;
-    for (const key of Object.values(nodes)) {
-      if (key === null || 'error' in key) continue;
-      this.#keyValue ??= key.value;
-      if (key.value === this.#keyValue && key.pttl !== undefined) this.keyEnd = from + nanos(key.pttl);
-    }
-  }
-
-  close(end: 'exit' | 'death', { line, at }: Position): void {
+  close(end: 'exit' | 'death', { line, at }: Moment): void {
     this.#sign = { line: this.certainLine, at: this.certainAt };
     this.end = end;
     this.endAt = at;

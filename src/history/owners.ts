@@ -5,18 +5,18 @@ import type { Nanos } from '../model/time.ts';
 import type { Grant, Theft } from './grant.ts';
 
 /** An acquire attempt. One that failed may still have set its key on the nodes that granted it. */
-type PendingAttempt = Grant | EventOf<'fail' | 'info'>;
+type Attempt = Grant | EventOf<'fail' | 'info'>;
 
-const isGrant = (attempt: PendingAttempt): attempt is Grant => 'thefts' in attempt;
+const isGrant = (attempt: Attempt): attempt is Grant => 'thefts' in attempt;
 
 /** Whether two nodes share one key, as all nodes of a replicated quorum do. */
 type SharesKey = (one: string, other: string) => boolean;
 
-const answeredAt = ({ answers = [] }: PendingAttempt, node: string, sharesKey: SharesKey): Nanos =>
+const answeredAt = ({ answers = [] }: Attempt, node: string, sharesKey: SharesKey): Nanos =>
   answers.find((answer) => sharesKey(answer.node, node))?.at ?? Number.POSITIVE_INFINITY;
 
 export class Owners {
-  readonly #byNode = new Map<string, PendingAttempt>();
+  readonly #byNode = new Map<string, Attempt>();
   /** By contender: when the tap last saw it delete the key. */
   readonly #deletions = new Map<string, Nanos>();
   readonly #isReplicatedQuorum: boolean;
@@ -44,7 +44,7 @@ export class Owners {
   }
 
   /** Two contenders may write their lines in either order, so the later answer decides who owns the key. */
-  attempted(attempt: PendingAttempt): void {
+  attempted(attempt: Attempt): void {
     for (const { node, said, at } of attempt.answers ?? []) {
       if (said !== 'granted') continue;
       const before = this.#byNode.get(this.#slotOf(node));
@@ -76,9 +76,7 @@ export class Owners {
       const leaseEnd = leaseEndOn(node, owner, this.#sharesKey);
       const heldThroughout = grantedAt < sentAt && leaseEnd > at && (owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at;
       if (!heldThroughout || this.#wasDeletedByOthers(event, sentAt)) continue;
-      const theft: Theft = { owner, node, by: incarnationOf(event), at, line };
-      owner.thefts.push(theft);
-      stolen.push(theft);
+      stolen.push({ owner, node, by: incarnationOf(event), at, line });
     }
     return stolen;
   }

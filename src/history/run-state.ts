@@ -1,17 +1,24 @@
-/** The state of a run after each line of its history. It is kept once, and every check reads it. */
+/**
+ * The record of a run, as far as its history has been read. Every rule asks it, and it answers three questions:
+ * - Who asked, and who was inside? `turns`, and `holds` for the proof of each hold.
+ * - Which entry was on which server, whose was it, and until when? `entries` where the servers are watched, and else `snapshots`. loss.ts reads both.
+ * - What disturbed a process? `faults.disturbing` and `pauses`.
+ */
 
 import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
-import { ClosedConnections } from './closed-connections.ts';
+import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { type Hold, type HoldChange, Holds } from './holds.ts';
-import { KeyLeases } from './key-leases.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
 import { ServerState } from './server-state.ts';
+import { Snapshots } from './snapshots.ts';
+import { Traffic } from './traffic.ts';
+import { Turns } from './turns.ts';
 
 /** What one line changed. `waited`: a contender stopped waiting for a lock. */
 export type StateChange = HoldChange & { readonly waited?: AcquireWait };
@@ -39,14 +46,15 @@ export class RunState {
   readonly begin: Begin;
   readonly lock: LockModel;
   readonly contract: Contract;
-  readonly faults = new FaultSpans();
+  readonly faults: FaultSpans;
   readonly pauses = new Pauses();
-  readonly closedConnections = new ClosedConnections();
   readonly servers: ServerState;
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
-  /** Followed only for a service. */
-  readonly leases: KeyLeases;
+  readonly turns = new Turns();
+  readonly traffic = new Traffic();
+  readonly entries: Entries;
+  readonly snapshots = new Snapshots();
   /** Contenders that the conductor killed at the end of the run. Their deaths explain nothing. */
   readonly killedAtEnd = new Set<string>();
   /** When the copies of an application had all started. */
@@ -59,9 +67,10 @@ export class RunState {
     this.begin = begin;
     this.lock = lockModelOf(begin);
     this.contract = begin.contract ?? MUTEX;
+    this.faults = new FaultSpans(begin.nodes);
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
-    this.leases = new KeyLeases(begin);
+    this.entries = new Entries(begin, this.traffic, this.pauses);
     this.holds = new Holds(begin, this.faults, this.servers);
   }
 
@@ -70,12 +79,13 @@ export class RunState {
     if (event.type === 'fault') this.servers.fault(event, this.faults.see(event, line));
     else if (event.type === 'milestone') this.servers.milestone(event);
     else if (event.type === 'gap') this.pauses.add(event);
-    else if (event.type === 'connection') this.closedConnections.see(event);
+    else if (event.type === 'observed') this.holds.attach(this.snapshots.add(event, line));
     else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);
     if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
+    this.turns.see(event, line);
+    this.traffic.see(event, line);
+    this.entries.see(event, line);
     const change = this.holds.observe(event, line);
-    if (this.begin.witness) this.leases.observe(event, line, (key) => this.holds.open(key));
-    if (this.begin.witness && change?.opened) this.leases.opened(change.opened);
     if (this.begin.application) this.#followAnswers(event, change?.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;

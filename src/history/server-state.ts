@@ -10,6 +10,11 @@ import type { QuorumRule } from '../model/topology.ts';
 import type { FaultSpan, FaultSpans } from './fault-spans.ts';
 import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
 
+export interface Promotion {
+  readonly node: string;
+  readonly at: Nanos;
+}
+
 export class ServerState {
   readonly nodes: readonly string[];
   /** Which servers must be up. */
@@ -20,8 +25,7 @@ export class ServerState {
   readonly isReplicatedQuorum: boolean;
   /** Each server grants independently. */
   readonly areIndependent: boolean;
-  /** The latest promotion. */
-  promotion: { readonly node: string; readonly at: Nanos } | undefined;
+  readonly promotions: Promotion[] = [];
   /** The node promoted last. Undefined while any node may be the primary: before the first promotion, and after a fault has hit that node. */
   primary: string | undefined;
   /** Since when no fault of any kind has touched the servers that the lock needs; undefined while one does. */
@@ -37,6 +41,11 @@ export class ServerState {
     this.isReplicatedQuorum = isReplicatedQuorum(begin);
     this.areIndependent = decidingOf(begin)?.grants === 'majority';
     this.#faults = faults;
+  }
+
+  /** The latest promotion. */
+  get promotion(): Promotion | undefined {
+    return this.promotions.at(-1);
   }
 
   get enough(): boolean {
@@ -68,7 +77,7 @@ export class ServerState {
 
   milestone({ what, node, at }: EventOf<'milestone'>): void {
     if (what !== 'promoted' || node === undefined) return;
-    this.promotion = { node, at };
+    this.promotions.push({ node, at });
     this.primary = node;
     this.#update(at);
   }

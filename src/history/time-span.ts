@@ -1,6 +1,15 @@
 /** Spans of time, cut to a window. */
 import type { Nanos } from '../model/time.ts';
 
+/** The time of something that has not happened. */
+export const NEVER: Nanos = Number.POSITIVE_INFINITY;
+
+/** A line of the history, and its time. */
+export interface Moment {
+  readonly at: Nanos;
+  readonly line: number;
+}
+
 export interface TimeSpan {
   readonly from: Nanos;
   readonly to: Nanos;

@@ -15,7 +15,6 @@ import { EventDispatcher } from './checkers/event-dispatcher.ts';
 import { GuardedChecker } from './checkers/guarded-checker.ts';
 import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
-import { Conversation } from './duties/conversation.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
@@ -46,14 +45,12 @@ const readersOf = (begin: Begin | undefined) => {
   const passFacts = new PassFacts(run);
   const narrator = new Narrator(facts);
   const inconclusiveReasons = new InconclusiveReasons(run);
-  const conversation = new Conversation(run);
   const blindSpot = new BlindSpot(run);
   for (const { on } of [
     blindSpot,
-    conversation,
+
     facts,
     facts.ungrantedEntries,
-    facts.reconnections,
     passFacts,
     passFacts.survivedFaults,
     narrator,
@@ -61,7 +58,7 @@ const readersOf = (begin: Begin | undefined) => {
   ])
     dispatcher.add(on);
   const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
-  return { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons, blindSpot };
+  return { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons, blindSpot };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
@@ -76,12 +73,11 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
     }
     readers.dispatcher.dispatch(event, line);
   });
-  const { dispatcher, checkers, conversation, facts, passFacts, narrator, inconclusiveReasons, blindSpot } = readers;
+  const { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons, blindSpot } = readers;
   dispatcher.end(reader.count);
   // A duty may be proved by a line that is absent, so it needs every line up to the last.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
-  facts.evidence = isWhole ? conversation.conclude(dispatcher.lastAt) : undefined;
-  const breaches = blindSpot.before(facts.evidence ? breachesIn(facts.evidence) : []);
+  const breaches = blindSpot.before(isWhole ? breachesIn(facts.run) : []);
   const observed: CheckResult[] = [];
   for (const checker of checkers) observed.push(checker.conclude(dispatcher.lastAt, observed));
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the results are final from then on.

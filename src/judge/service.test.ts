@@ -21,6 +21,7 @@ class ServiceHistory extends HistoryBuilder {
       reference: { lock: 'single', expectation: holds('it is correct') },
       faultsMeetLiveLock,
     });
+    this.line('tap', { type: 'watch', node: NODE, state: 'on' });
   }
 
   changes(what: 'created' | 'deleted' | 'expired', by?: string, key = KEY): this {

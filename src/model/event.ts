@@ -372,9 +372,12 @@ export const FOR_EVER = -1;
 
 /**
  * `null`: no such key. `pttl` is -1 for a key without expiry, and absent where the node cannot tell now. `lease`: how long it was given for,
- * where the node tells. `error`: the node did not answer.
+ * where the node tells. `content`: what a key of several parts stores, if `value` has only the parts that name its holder. `error`: the node did not answer.
  */
-export type ObservedKey = { readonly value: string; readonly pttl?: Millis; readonly lease?: Millis } | { readonly error: string } | null;
+export type ObservedKey =
+  | { readonly value: string; readonly pttl?: Millis; readonly lease?: Millis; readonly content?: string }
+  | { readonly error: string }
+  | null;
 
 /** The wall clock of the conductor moved against its monotonic one by more than 50 ms (suspend, step). */
 export interface ClockMoved {

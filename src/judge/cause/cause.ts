@@ -2,6 +2,7 @@
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import { type Hold, leaseEndAt } from '../../history/holds.ts';
+import { lapseOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
@@ -16,7 +17,7 @@ import type { Facts, KeyTheft } from './facts.ts';
 import { type Failover, failoverBetween } from './failover.ts';
 import { grantedOn, type Holder, holderOf, keyNowhere } from './holder.ts';
 import { type KeyLoss, keyLossOf } from './key-loss.ts';
-import type { Reconnection } from './reconnections.ts';
+import { type Reconnection, reconnectionOf } from './reconnections.ts';
 import { type Removal, removalsOf } from './removals.ts';
 import type { UngrantedEntry } from './ungranted-entries.ts';
 
@@ -77,11 +78,15 @@ export const reconnectionIn = (cause: Cause): Reconnection | undefined => (hasHo
 export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
   const { overlap } = finding;
-  const holderIn = (hold: Hold): Holder | undefined =>
-    hold.grant && holderOf(hold, hold.grant, leaseEndAt(hold.grant, overlap.entering.enterAt), facts);
+  const holderIn = (hold: Hold): Holder | undefined => {
+    if (!hold.grant) return undefined;
+    const leaseEnd = leaseEndAt(hold.grant, overlap.entering.enterAt);
+    // The time to live that was taken for its lease may be a mere clean-up.
+    return holderOf(hold, hold.grant, Number.isFinite(leaseEnd) ? Math.min(leaseEnd, lapseOf(hold, facts.run)) : leaseEnd, facts);
+  };
   const [earlier, later] = [holderIn(overlap.earlier), holderIn(overlap.later)];
   if (!earlier || !later) return causeWithoutGrants(finding, facts);
-  const reconnection = facts.reconnections.of(earlier.hold);
+  const reconnection = reconnectionOf(earlier.hold, facts.run);
   const closedAt = reconnection?.closedAt ?? Number.POSITIVE_INFINITY;
   const holders = {
     earlier,
@@ -131,7 +136,7 @@ const causeWithGrants = ({ class: name }: Finding, holders: Holders, facts: Fact
   const deletion = deletionOf(holders, facts);
   const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
   if (token !== '' && token === later.grant.token && !isExplained)
-    return { kind: isOneKey(earlier.grant, later.grant) ? 'one-key' : 'same-token' };
+    return { kind: isOneKey(earlier.hold, earlier.grant, later.grant, facts.run) ? 'one-key' : 'same-token' };
   const theft = name === 'chained' ? (deletion ?? otherTheftOf(holders, facts)) : undefined;
   return theft ? { kind: 'stolen-key', theft } : splitBrainOf(holders, facts);
 };
@@ -139,7 +144,7 @@ const causeWithGrants = ({ class: name }: Finding, holders: Holders, facts: Fact
 const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   const { contender, incarnation, okAt, firstLeaseEnd } = earlier.grant;
   // A session had ended when the other holder was granted the lock.
-  const lostAt = Number.isFinite(firstLeaseEnd) ? earlier.leaseEnd : later.grant.okAt;
+  const lostAt = Number.isFinite(firstLeaseEnd) ? earlier.leaseEnd : Math.min(lapseOf(earlier.hold, run), later.grant.okAt);
   const pauses = run.pauses.of(contender).filter((gap) => !gap.program && gap.incarnation === incarnation);
   const least = renewalInterval(run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE);
   const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - REACTION_TIME);
@@ -192,7 +197,7 @@ const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWi
     const apart = Math.abs(to - from);
     if (apart < ROUND_TRIP && hasOneHolder(facts.run.contract)) return { kind: 'race', apart };
   }
-  const removals = removalsOf(earlier.hold, later.grant.okAt, facts.evidence);
+  const removals = removalsOf(earlier.hold, later.grant.okAt, facts.run);
   if (removals.length > 0) return { kind: 'key-removed', removals };
   const observation = keyNowhere([earlier, later], facts);
   return observation ? { kind: 'key-never-set', observedAt: observation.at } : { kind: 'unexplained' };

@@ -2,12 +2,13 @@
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
+import { hasKey } from '../../history/snapshots.ts';
+import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ASSUMED_LEASE, renewalInterval } from '../../model/tolerances.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import type { Facts } from './facts.ts';
-import { hasKey } from './holder.ts';
 
 export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos => grant?.start ?? keylessSince ?? enterAt;
 
@@ -30,7 +31,7 @@ const canEndLock = (fault: FaultSpan, from: Nanos, to: Nanos, facts: Facts): boo
 /** The faults that can have ended the lock of one of these contenders between `from` and `to`. An old primary may grant long after its fault. */
 export const disturbancesOf = (contenders: readonly string[], from: Nanos, to: Nanos, facts: Facts): FaultSpan[] => {
   const since = facts.promotions.some(({ at }) => at <= to) ? 0 : from;
-  const around = contenders.flatMap((contender) => facts.faultsAround(contender, from, to));
+  const around = contenders.flatMap((contender) => facts.run.faults.disturbing(contender, 'servers', from, to));
   return facts.faults.filter((fault) =>
     changesServersOrClocks(fault)
       ? fault.injectAt <= to && fault.healedAt >= since
@@ -43,7 +44,7 @@ const hasSurvivedRestart = ({ grant }: Hold, { kind, injectAt, healAt, healedAt 
   const [node, ...others] = facts.run.servers.nodes;
   const isShortRestart = effectsOf(kind).losesKeys && healedAt - injectAt <= longestHarmless(facts);
   if (!grant || grant.okAt > injectAt || node === undefined || others.length > 0 || !isShortRestart) return false;
-  return facts.observations.some((look) => look.key === grant.key && look.from > healAt && hasKey(look, node, grant.token));
+  return facts.run.snapshots.within(grant.key, healAt, NEVER).some((look) => hasKey(look, node, grant.token));
 };
 
 /** The faults that can have ended the lock of the holder that was granted it first. */

@@ -1,16 +1,15 @@
 /** Collects the facts that the cause of an overlap depends on, and that the run's state does not keep. */
 
-import { type FaultSpan, sourceOf } from '../../history/fault-spans.ts';
+import type { FaultSpan } from '../../history/fault-spans.ts';
+import { leaseOf } from '../../history/held-key.ts';
 import type { Grant, Hold, Theft } from '../../history/holds.ts';
+import { lastSeenAlive } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
+import type { Promotion } from '../../history/server-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
-import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
-import type { Evidence } from '../duties/evidence.ts';
-import { Reconnections } from './reconnections.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
 
 /** A release or an extension that hit another contender's key: the `Theft`s of one request, joined over its nodes. */
@@ -26,45 +25,29 @@ export interface KeyTheft {
 export class Facts {
   readonly run: RunState;
   readonly ungrantedEntries: UngrantedEntries;
-  readonly reconnections: Reconnections;
-  readonly promotions: EventOf<'milestone'>[] = [];
-  readonly observations: EventOf<'observed'>[] = [];
   readonly keyThefts: KeyTheft[] = [];
   /** The moments at which the test began to keep a holder in the critical section. */
   readonly detentions: EventOf<'gate'>[] = [];
   /** Holds that the test prolonged until another contender had entered. */
   readonly prolonged = new WeakSet<Hold>();
-  /** What the tap has recorded. It is set after the last line, if the history is whole. */
-  evidence: Evidence | undefined;
   /** Contenders that the test keeps in the critical section now. */
   readonly #detained = new Set<string>();
-  #hasRenewed = false;
+  #renews: boolean | undefined;
 
   constructor(run: RunState) {
     this.run = run;
     this.ungrantedEntries = new UngrantedEntries(run);
-    this.reconnections = new Reconnections(run);
   }
 
   readonly on: Handlers = {
     opened: (entering) => {
       for (const hold of this.run.holds.rivalsOf(entering)) if (this.#detained.has(hold.contender)) this.prolonged.add(hold);
     },
-    closed: ({ grant }) => {
-      if (grant) this.#hasRenewed ||= grant.extensions.length > 0 || (grant.keyLiveAt ?? 0) > grant.firstLeaseEnd;
-    },
-    change: ({ what, by, key }) => {
-      this.#hasRenewed ||= what === 'renewed' && this.run.holds.open(key).some(({ contender }) => processOf(contender) === by);
-    },
     gate: (event) => {
       if (event.gate === 'exit') this.#exitGate(event);
     },
     death: ({ contender }) => this.#detained.delete(contender),
     stolen: (theft, line) => this.#stolen(theft, line),
-    milestone: (event) => {
-      if (event.what === 'promoted') this.promotions.push(event);
-    },
-    observed: (event) => void this.observations.push(event),
   };
 
   #exitGate(event: EventOf<'gate'>): void {
@@ -86,17 +69,18 @@ export class Facts {
     return this.run.faults.all;
   }
 
-  /** Whether the lock renews during a hold, as far as this run or the preflight has shown. */
-  get renews(): boolean {
-    return this.#hasRenewed || this.run.lock.renews;
+  get promotions(): readonly Promotion[] {
+    return this.run.servers.promotions;
   }
 
-  /** The faults of this contender, its links or the servers that acted between `from` and `to`. Faults of other contenders do not delay it. */
-  faultsAround(contender: string, from: Nanos, to: Nanos): readonly FaultSpan[] {
-    const concernsIt = (source: string): boolean => source === processOf(contender) || !isContenderName(source);
-    return this.faults.filter(
-      ({ targets, injectAt, healedAt }) => targets.map(sourceOf).some(concernsIt) && injectAt <= to && healedAt >= from,
-    );
+  /** Whether the lock renews during a hold, as far as this run or the preflight has shown. */
+  get renews(): boolean {
+    const { run } = this;
+    const wasRenewed = (hold: Hold): boolean =>
+      (hold.grant !== undefined && (hold.grant.extensions.length > 0 || lastSeenAlive(hold, run) > hold.grant.firstLeaseEnd)) ||
+      (leaseOf(hold, run)?.renewals.length ?? 0) > 0;
+    this.#renews ??= run.lock.renews || run.holds.all.some(wasRenewed);
+    return this.#renews;
   }
 
   /** A fault of servers that began or ended between `from` and `to`. In a handover, the old primary stops at a moment that no line records. */

@@ -1,10 +1,11 @@
 /** Finds out how two primaries of one group granted the same lock. */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import { hasKey } from '../../history/snapshots.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
-import { grantedOn, type Holder, hasKey } from './holder.ts';
+import { grantedOn, type Holder } from './holder.ts';
 
 export interface Failover {
   readonly kind: 'failover';
@@ -32,8 +33,8 @@ export const failoverBetween = (earlier: Holder, later: Holder, facts: Facts): F
   if (latest?.node === first && !isReplacing) return { ...servers, how: 'second-stale' };
   if (latest?.node === second && latest.at < earlier.grant.okAt) return { ...servers, how: 'first-stale' };
   // If the new primary had the key, the failover did not cause the overlap.
-  const { start, token } = earlier.grant;
-  if (facts.observations.some((look) => look.from >= start && look.at < okAt && hasKey(look, second, token))) return undefined;
+  const { key, start, token } = earlier.grant;
+  if (facts.run.snapshots.within(key, start, okAt).some((look) => hasKey(look, second, token))) return undefined;
   return { ...servers, how: latest?.node === second || next?.node === second ? 'promoted' : 'unrecorded' };
 };
 

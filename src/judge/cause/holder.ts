@@ -2,7 +2,9 @@
 
 import { linksOf } from '../../history/fault-spans.ts';
 import type { Grant, Hold } from '../../history/holds.ts';
-import type { EventOf } from '../../model/event.ts';
+import type { Snapshot } from '../../history/snapshots.ts';
+import { hasKey, isEmpty } from '../../history/snapshots.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
 
@@ -22,12 +24,11 @@ export const holderOf = (hold: Hold, grant: Grant, leaseEnd: Nanos, facts: Facts
   return { hold, grant, leaseEnd, nodes, votes: votesOf(grant, [...nodes.keys()], facts) };
 };
 
-const nodesOf = ({ key, token, okAt, answers }: Grant, { observations }: Facts): Map<string, Nanos> => {
+const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<string, Nanos> => {
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
   const seenSince = new Map<string, Nanos>();
-  for (const look of observations) {
-    if (look.key !== key || look.from < okAt || token === '') continue;
+  for (const look of token === '' ? [] : run.snapshots.within(key, okAt, NEVER)) {
     for (const node of Object.keys(look.nodes)) if (hasKey(look, node, token) && !seenSince.has(node)) seenSince.set(node, look.from);
   }
   return seenSince;
@@ -53,19 +54,10 @@ const wasSilentForLease = (node: string, { contender, askedAt, okAt, start, firs
 /** When this node granted the lock, at the latest. */
 export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos => nodes.get(node) ?? grant.okAt;
 
-/** Whether the observation found this token on the node. */
-export const hasKey = ({ nodes }: EventOf<'observed'>, node: string, token: string): boolean => {
-  const seen = nodes[node];
-  return seen !== null && seen !== undefined && 'value' in seen && seen.value === token;
-};
-
-/** An observation that found the key on no node during a lease. It reveals a lock that never sets a key. */
-export const keyNowhere = (holders: readonly Holder[], { observations }: Facts): EventOf<'observed'> | undefined =>
-  observations.find(
-    (observation) =>
-      Object.values(observation.nodes).every((value) => value === null) &&
-      holders.some(({ grant, leaseEnd }) => {
-        const { key, okAt, releaseInvokedAt = Number.POSITIVE_INFINITY } = grant;
-        return observation.key === key && observation.from >= okAt && observation.at < Math.min(leaseEnd, releaseInvokedAt);
-      }),
-  );
+/** A snapshot that found the key on no node during a lease. It reveals a lock that never sets a key. */
+export const keyNowhere = (holders: readonly Holder[], { run }: Facts): Snapshot | undefined =>
+  holders
+    .flatMap(({ grant: { key, okAt, releaseInvokedAt = NEVER }, leaseEnd }) =>
+      run.snapshots.within(key, okAt, Math.min(leaseEnd, releaseInvokedAt)),
+    )
+    .find(isEmpty);

@@ -2,11 +2,13 @@
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
 import { isRedis } from '../../history/quorum.ts';
+import { hasKey } from '../../history/snapshots.ts';
+import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
-import { grantedOn, type Holder, hasKey } from './holder.ts';
+import { grantedOn, type Holder } from './holder.ts';
 import { type Removal, removalsOf } from './removals.ts';
 
 /**
@@ -26,7 +28,7 @@ export interface KeyLoss {
 
 /** Call it for a node that had the key once, and had lost it at `until`. */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
-  const removal = removalsOf(earlier.hold, until, facts.evidence).find((one) => one.node === node);
+  const removal = removalsOf(earlier.hold, until, facts.run).find((one) => one.node === node);
   if (removal?.by !== undefined) return takeoverAfterStep(node, earlier, removal, facts) ?? { node, how: 'gone', at: removal.at, removal };
   const hadIt = lastSeen(node, earlier, until, facts);
   // The first event after the last observation of the key removed it.
@@ -52,13 +54,13 @@ const takeoverAfterStep = (node: string, { grant }: Holder, { by, at }: Removal,
 };
 
 /** On Redis, the watch shows each request that removes a key. Elsewhere the node must have lacked the key before a contender reached it. */
-const hasRestartedWithout = (node: string, { grant }: Holder, hadIt: Nanos, { run, faults, observations, evidence }: Facts): boolean => {
+const hasRestartedWithout = (node: string, { grant }: Holder, hadIt: Nanos, { run, faults }: Facts): boolean => {
   if (isRedis(run.begin) || run.lock.mayEndWithConnection) return true;
   const restartAt =
     faults.find(({ kind, nodes, healAt }) => effectsOf(kind).losesKeys && nodes.includes(node) && healAt > hadIt)?.healAt ?? 0;
-  const empty = observations.find((look) => look.key === grant.key && look.from > restartAt && look.nodes[node] === null);
+  const empty = run.snapshots.within(grant.key, restartAt, NEVER).find((look) => look.nodes[node] === null);
   const hasAsked = (contender: string, until: Nanos): boolean =>
-    evidence?.exchanges(processOf(contender), restartAt, until).some((exchange) => exchange.node === node) === true;
+    run.traffic.sentBy(processOf(contender), restartAt, until).some((exchange) => exchange.node === node);
   return empty !== undefined && !run.begin.contenders.some((contender) => hasAsked(contender, empty.at));
 };
 
@@ -94,9 +96,8 @@ const removalEventsOf = ({ kind, injectAt, provedAt, healAt, healedAt }: FaultSp
 };
 
 /** The last time before `until` at which the node certainly had the key. */
-const lastSeen = (node: string, holder: Holder, until: Nanos, { observations }: Facts): Nanos =>
-  observations.reduce(
-    (latest, look) =>
-      look.key === holder.grant.key && look.at < until && hasKey(look, node, holder.grant.token) ? Math.max(latest, look.from) : latest,
-    grantedOn(node, holder),
-  );
+const lastSeen = (node: string, holder: Holder, until: Nanos, { run }: Facts): Nanos => {
+  const { key, token } = holder.grant;
+  const grantedAt = grantedOn(node, holder);
+  return run.snapshots.within(key, grantedAt, until).findLast((look) => hasKey(look, node, token))?.from ?? grantedAt;
+};

@@ -1,6 +1,8 @@
 /** Finds the precaution that would have prevented an overlap in which the lock broke no duty. */
 
+import { leaseOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/holds.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -12,7 +14,7 @@ import type { Facts } from './facts.ts';
 export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): PrecautionName | undefined => {
   const { cause, overlap } = finding;
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
-  const isLateEntry = (hold: Hold): boolean => (facts.run.leases.of(hold)?.end ?? Number.POSITIVE_INFINITY) <= hold.enterAt;
+  const isLateEntry = (hold: Hold): boolean => ((facts.run.begin.witness && leaseOf(hold, facts.run)?.end) ?? NEVER) <= hold.enterAt;
   if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) return 'no-validity-check';
   if (facts.run.begin.application) return finding.class === 'overrun' ? ofApplication(finding, facts) : undefined;
   if (cause.kind === 'self-driven' && finding.class === 'overrun') return afterLapse(finding, overlap.later.enterAt, facts);
@@ -35,7 +37,7 @@ const ofApplication = ({ overlap: { earlier, later } }: DiagnosedOverlap, { run 
 /** The holder entered in time, and its lock ended at `lostAt`. */
 const afterLapse = ({ overlap: { earlier } }: DiagnosedOverlap, lostAt: Nanos, facts: Facts): PrecautionName | undefined => {
   const { timeout, hiddenLease } = facts.run.lock;
-  const obstacles = facts.faultsAround(earlier.contender, earlier.enterAt, lostAt);
+  const obstacles = facts.run.faults.disturbing(earlier.contender, 'servers', earlier.enterAt, lostAt);
   const needsRenewal = !facts.renews && (timeout !== undefined || hiddenLease !== undefined);
   // No renewal passes a fault that lasts until the lease ends.
   if (needsRenewal && !obstacles.some((fault) => isBlocking(fault.kind) && fault.healedAt >= lostAt)) return 'no-renewal';

@@ -65,4 +65,5 @@ const haveServersChanged = (from: Nanos, to: Nanos, facts: Facts): boolean =>
   facts.promotions.some(({ at }) => at >= from && at <= to) || facts.changeOfServers(from, to) !== undefined;
 
 /** Whether a fault of the holder, its links or the servers acted between the start of its attempt and `to`. */
-const wasDelayed = (hold: Hold, to: Nanos, facts: Facts): boolean => facts.faultsAround(hold.contender, attemptedAt(hold), to).length > 0;
+const wasDelayed = (hold: Hold, to: Nanos, facts: Facts): boolean =>
+  facts.run.faults.disturbing(hold.contender, 'servers', attemptedAt(hold), to).length > 0;

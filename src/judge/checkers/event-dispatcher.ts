@@ -44,17 +44,17 @@ export class EventDispatcher {
     this.#call('f' in event ? `${event.type} ${event.f}` : event.type, event, line);
   }
 
-  #dispatchChange({ closed = [], opened, granted, stolen = [], lost = [], waited }: StateChange, line: number): void {
+  #dispatchChange({ closed = [], opened, granted, stolen = [], waited }: StateChange, line: number): void {
     for (const hold of closed) this.#call('closed', hold, line);
     if (opened) this.#call('opened', opened, line);
     if (granted) this.#call('granted', granted, line);
     for (const theft of stolen) this.#call('stolen', theft, line);
-    for (const lock of lost) this.#call('lost', lock, line);
     if (waited) this.#call('waited', waited, line);
   }
 
   /** Call it after the last line: it closes open holds, operations and waits. */
   end(line: number): void {
+    this.#run.entries.finish(this.lastAt);
     const { holds, operations } = this.#run.holds.unfinished();
     for (const hold of holds) this.#call('closed', hold, line);
     for (const operation of operations) this.#call('unanswered', operation, line);

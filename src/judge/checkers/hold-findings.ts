@@ -1,6 +1,7 @@
 /** Findings that carry the holds they are about. The holds stay inside the judge: a result has only the fields of `Finding`. */
 
-import type { Hold, LostLock } from '../../history/holds.ts';
+import type { Grant, Hold } from '../../history/holds.ts';
+import type { Loss } from '../../history/loss.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import type { Crowd, HoldPair } from './overlap/overlapping-holds.ts';
@@ -21,15 +22,15 @@ export interface OverlapFinding extends Finding {
 }
 
 /** A lock that was lost without an overlap. */
-export interface Loss extends LostLock {
-  /** The line of the observation that showed the loss. */
-  readonly line: number;
+export interface UnmetLoss extends Loss {
+  readonly hold: Hold;
+  readonly grant: Grant;
   /** With the extensions confirmed by then. */
   readonly leaseEnd: Nanos;
 }
 
 export interface LossFinding extends Finding {
-  readonly loss: Loss;
+  readonly loss: UnmetLoss;
 }
 
 /** A stall that lasted until the test gave up. */

@@ -118,7 +118,7 @@ describe('enter only on a grant', () => {
 });
 
 describe('advice', () => {
-  const adviceOn = (talk: Talk) => breachesIn(talk.evidence).map(({ breach }) => breach?.advice);
+  const adviceOn = (talk: Talk) => breachesIn(talk.run).map(({ breach }) => breach?.advice);
 
   it.each([
     ['put a', /its own identity/],

@@ -1,8 +1,9 @@
 /** Judges the six duties of a lock, and adds each broken one to the check that it is named after. */
+
+import type { RunState } from '../../history/run-state.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
-import type { Evidence } from './evidence.ts';
 import { heedRefusal } from './heed-refusal.ts';
 import { keepIt } from './keep.ts';
 import { letGo } from './let-go.ts';
@@ -13,20 +14,22 @@ import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
 
 /** The first finding of each kind of breach, the earliest first: it may have caused the others. */
-export const breachesIn = (evidence: Evidence): Finding[] => {
-  const [losses, stalls] = [lossesIn(evidence), stallsIn(evidence)];
+export const breachesIn = (run: RunState): Finding[] => {
+  // Every duty rests on a watch of the servers.
+  if (!run.entries.wereWatched) return [];
+  const [losses, stalls] = [lossesIn(run), stallsIn(run)];
   const duties = [
-    enterOnlyOnGrant(evidence),
-    touchOnlyYourOwn(evidence),
-    heedRefusal(evidence, losses),
-    keepIt(evidence, losses),
-    letGo(evidence, stalls),
-    wakeUp(evidence, stalls),
+    enterOnlyOnGrant(run),
+    touchOnlyYourOwn(run),
+    heedRefusal(run, losses),
+    keepIt(run, losses),
+    letGo(run, stalls),
+    wakeUp(run, stalls),
   ];
   const findings = new Map<string, Finding>();
   for (const duty of duties)
     for (const accusation of duty)
-      if (accusation && !findings.has(accusation.name)) findings.set(accusation.name, findingOf(accusation, evidence));
+      if (accusation && !findings.has(accusation.name)) findings.set(accusation.name, findingOf(accusation, run));
   return [...findings.values()].toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 };
 

@@ -1,57 +1,62 @@
 /** Enter only on a grant: at some moment of the attempt, the deciding servers had the contender's entry, and no other was ahead of it. */
+
+import type { Entry } from '../../history/entries.ts';
+import { lastWrite, STORE, storesOf } from '../../history/entries.ts';
 import { arrangementOf } from '../../history/quorum.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
+import type { Change } from '../../history/traffic.ts';
+import type { HeldTurn } from '../../history/turns.ts';
+import { wasHeld } from '../../history/turns.ts';
+import { hasOneHolder } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
-import { type Change, type Entry, STORE } from './entries.ts';
-import { type Evidence, lastWrite, storesOf } from './evidence.ts';
-import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
+import { earliestArrival, isRecordedUntil } from './allowances.ts';
+import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
 import { patienceOf } from './stalls.ts';
-import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
 
 /** An entry may be a grant for somebody else: some locks hand themselves over in a release. */
-const isOwnersAlone = (entry: Entry, at: Nanos, evidence: Evidence): boolean => {
-  const sentAt = evidence.earliest(lastWrite(entry, at));
-  return evidence.turnsAt(entry, sentAt).some(({ exited }) => sentAt < (exited?.at ?? NEVER));
+const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
+  const sentAt = lastWrite(entry, at).earliestAt;
+  return run.turns.ofOwner(entry, sentAt).some(({ exited }) => sentAt < (exited?.at ?? NEVER));
 };
 
 /** The older entry that stayed longest, if the entry is a place in a queue. */
-const predecessorOf = (entry: Entry, evidence: Evidence): Entry | undefined =>
-  evidence
-    .entriesOfKey(entry.key, entry.from)
+const predecessorOf = (entry: Entry, run: RunState): Entry | undefined =>
+  run.entries
+    .ofKey(entry.key, entry.from)
     .filter((other) => entry.created.queued && other.created.queued && other.created.line < entry.created.line)
     .reduce<Entry | undefined>((last, other) => (!last || other.to > last.to ? other : last), undefined);
 
 /** The entry was first for a while. But the servers answered no request of the waiter in that time, only when the entry was gone. */
-const missedItsTurn = (entry: Entry, freed: Change, { process, from, entered }: HeldTurn, evidence: Evidence): boolean => {
-  const looks = evidence
-    .lockExchanges(process, from, entered.at)
-    .filter(({ reply }) => reply && !reply.error && reply.at >= evidence.earliest(freed) && reply.at <= entered.at);
-  return entry.ended !== undefined && looks.length > 0 && looks.every((look) => evidence.earliestArrival(look) > entry.to);
+const missedItsTurn = (entry: Entry, freed: Change, { process, from, entered }: HeldTurn, run: RunState): boolean => {
+  const looks = run.traffic
+    .lockRequestsOf(process, from, entered.at)
+    .filter(({ reply }) => reply && !reply.error && reply.at >= freed.earliestAt && reply.at <= entered.at);
+  return entry.ended !== undefined && looks.length > 0 && looks.every((look) => earliestArrival(look, run) > entry.to);
 };
 
-const wasFirst = (entry: Entry, turn: HeldTurn, evidence: Evidence): boolean => {
-  const ahead = predecessorOf(entry, evidence);
+const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
+  const ahead = predecessorOf(entry, run);
   if (!ahead) return true;
-  if (!ahead.ended) return ahead.to < evidence.end;
-  const wasInTime = ahead.ended.line < (entry.ended?.line ?? NEVER) && evidence.earliest(ahead.ended) <= turn.entered.at;
-  return wasInTime && !missedItsTurn(entry, ahead.ended, turn, evidence);
+  if (!ahead.ended) return ahead.to < run.entries.end;
+  const wasInTime = ahead.ended.line < (entry.ended?.line ?? NEVER) && ahead.ended.earliestAt <= turn.entered.at;
+  return wasInTime && !missedItsTurn(entry, ahead.ended, turn, run);
 };
 
-const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
-  const { stores, quorum } = evidence;
-  const entries = evidence
-    .entriesOfKey(key, from, entered.at + 2 * RECORDING_LAG)
-    .filter(({ created }) => evidence.earliest(created) <= entered.at);
-  const own = entries.filter((entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, evidence));
-  const granting = storesOf(own.filter((entry) => wasFirst(entry, turn, evidence)));
+  const [{ stores }, quorum] = [run.entries, run.servers.grantsNeeded];
+  const entries = run.entries.ofKey(key, from, entered.at + 2 * RECORDING_LAG).filter(({ created }) => created.earliestAt <= entered.at);
+  const own = entries.filter((entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, run));
+  const granting = storesOf(own.filter((entry) => wasFirst(entry, turn, run)));
   if (granting.size >= quorum) return undefined;
-  const exchanges = evidence.lockExchanges(process, from, entered.at);
+  const exchanges = run.traffic.lockRequestsOf(process, from, entered.at);
   const hasAnswered = (store: string): boolean => store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
-  const unwatched = stores.filter((store) => !evidence.isWatched(store, from, entered.at + RECORDING_LAG));
+  const unwatched = stores.filter((store) => run.entries.watchedSince(store, entered.at + RECORDING_LAG) > from);
   const mayHaveGranted = unwatched.filter((store) => !granting.has(store) && hasAnswered(store));
-  if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || !evidence.isRecordedUntil(entered.at))
+  if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || !isRecordedUntil(entered.at, run))
     return undefined;
 
   const lastAnswer = exchanges.findLast(({ reply }) => reply) ?? exchanges.at(-1);
@@ -65,7 +70,7 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
       proof: [...lines, ...own.map(({ created }) => changeLine(created))],
     };
   const place = own.at(-1);
-  const ahead = place && predecessorOf(place, evidence);
+  const ahead = place && predecessorOf(place, run);
   if (place?.ended && place.to < entered.at)
     return {
       ...accused,
@@ -85,25 +90,25 @@ const withoutGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefine
     ...accused,
     name: 'grant:no-grant',
     text: `${asker} entered, and no server had granted it the lock${holder ? `: the key was ${holder.owner}'s` : ''}.`,
-    advice: holder && evidence.sharesSession(process, holder, entered.at) ? OWN_IDENTITY : undefined,
+    advice: holder && sharesSession(process, holder, entered.at, run) ? OWN_IDENTITY : undefined,
     proof: [...lines, ...(holder ? [changeLine(holder.created, `the key is ${holder.owner}'s`)] : [])],
   };
 };
 
 /** The servers do not tell the askers of a process apart. But an entry on which one of them is inside is no grant for another. */
-const onSiblingsGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
-  const sibling = evidence
-    .turnsAt({ owner: process, key }, entered.at)
+  const sibling = run.turns
+    .ofOwner({ owner: process, key }, entered.at)
     .filter(wasHeld)
     .find(({ entered: { line }, exited }) => line < entered.line && exited?.how === 'done' && exited.line > entered.line);
   if (!sibling) return undefined;
   // An older record may have expired by the lock's own rule.
-  const shared = evidence.ownEntries(sibling, sibling.entered.at).filter((entry) => {
-    const age = entered.at - evidence.earliest(lastWrite(entry, sibling.entered.at));
-    return age < patienceOf(evidence) / 2 && (entry.ended ? evidence.earliest(entry.ended) : entry.to) > entered.at;
+  const shared = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
+    const age = entered.at - lastWrite(entry, sibling.entered.at).earliestAt;
+    return age < patienceOf(run) / 2 && (entry.ended ? entry.ended.earliestAt : entry.to) > entered.at;
   });
-  if (!shared[0] || storesOf(shared).size < evidence.quorum) return undefined;
+  if (!shared[0] || storesOf(shared).size < run.servers.grantsNeeded) return undefined;
   return {
     name: 'grant:no-grant',
     contenders: [asker, sibling.asker],
@@ -115,17 +120,19 @@ const onSiblingsGrant = (turn: HeldTurn, evidence: Evidence): Accusation | undef
 };
 
 /** A lock may ask for all replicas and be content with some. That is a breach only where it has cost the lock. */
-const despiteTooFewReplicas = (turn: HeldTurn, evidence: Evidence): Accusation | undefined => {
+const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, exited } = turn;
-  const wait = evidence.lockExchanges(process, from, entered.at).findLast(({ replicas }) => replicas);
-  const grant = evidence.ownEntries(turn, from, entered.at).at(-1)?.created;
+  const wait = run.traffic.lockRequestsOf(process, from, entered.at).findLast(({ replicas }) => replicas);
+  const grant = run.entries.ofTurn(turn, from, entered.at).at(-1)?.created;
   if (!wait?.reply || wait.reply.at > entered.at || grant?.exchange?.connection !== wait.connection) return undefined;
   const [wanted, confirmed] = [wait.replicas ?? 0, wait.reply.replicas];
   if (grant.exchange.at > wait.at || confirmed === undefined || confirmed >= wanted) return undefined;
-  const rival = evidence
-    .entriesOfKey(key, entered.at, exited?.at ?? evidence.end)
+  const rival = run.entries
+    .ofKey(key, entered.at, exited?.at ?? run.entries.end)
     .find(({ node, owner, from: since }) => node !== grant.node && owner !== undefined && owner !== process && since > entered.at);
-  const wasLost = rival && evidence.isMutex && !evidence.hasReceived(rival.node, key, grant.exchange.at, rival.from);
+  const sentAt = grant.exchange.at;
+  const wasLost =
+    rival && hasOneHolder(run.contract) && !run.entries.copiesOn(rival.node, key, sentAt, rival.from).some((copy) => copy.from >= sentAt);
   if (confirmed > 0 && !wasLost) return undefined;
   const replicas = confirmed === 0 ? 'no replica' : `only ${confirmed} of ${wanted} replicas`;
   return {
@@ -142,11 +149,11 @@ const despiteTooFewReplicas = (turn: HeldTurn, evidence: Evidence): Accusation |
   };
 };
 
-export function* enterOnlyOnGrant(evidence: Evidence): Generator<Accusation | undefined> {
-  const hasReplicas = arrangementOf(evidence.run.begin.topology)?.abilities.includes('replication');
-  for (const turn of evidence.holds.filter(({ asked }) => asked)) {
+export function* enterOnlyOnGrant(run: RunState): Generator<Accusation | undefined> {
+  const hasReplicas = arrangementOf(run.begin.topology)?.abilities.includes('replication');
+  for (const turn of run.turns.held.filter(({ asked }) => asked)) {
     // A holder of a shared key may have no entry of its own, only a share of a count.
-    if (evidence.isMutex) yield withoutGrant(turn, evidence) ?? onSiblingsGrant(turn, evidence);
-    if (hasReplicas) yield despiteTooFewReplicas(turn, evidence);
+    if (hasOneHolder(run.contract)) yield withoutGrant(turn, run) ?? onSiblingsGrant(turn, run);
+    if (hasReplicas) yield despiteTooFewReplicas(turn, run);
   }
 }

@@ -1,34 +1,38 @@
 /** Heed a refusal: a lock whose key is gone must not set it again in silence, or go on as if its renewals had succeeded. */
+
+import type { Entry } from '../../history/entries.ts';
+import { renewalsOf, storesOf } from '../../history/entries.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
+import type { Turn } from '../../history/turns.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { REACTION_TIME, ROUND_TRIP } from '../../model/tolerances.ts';
-import type { Change, Entry, Exchange } from './entries.ts';
-import { type Evidence, renewalsOf, storesOf } from './evidence.ts';
-import type { Loss } from './losses.ts';
+import { workedOnAfter } from './allowances.ts';
+import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
-import type { Turn } from './turns.ts';
 
-const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | undefined => {
+const silentRetake = ({ turn, change }: WatchedLoss, run: RunState): Accusation | undefined => {
   const { asker, key, exited } = turn;
-  const own = evidence.ownEntries(turn, change.at, exited?.at ?? evidence.end);
+  const own = run.entries.ofTurn(turn, change.at, exited?.at ?? run.entries.end);
   const wasUsed = (entry: Entry, before: Nanos): boolean =>
     entry.owner !== turn.process &&
-    evidence.turnsAt(entry, change.at, before).some(({ entered }) => entered && entered.at > change.at && entered.at < before);
+    run.turns.ofOwner(entry, change.at, before).some(({ entered }) => entered && entered.at > change.at && entered.at < before);
   const retaken = own.find(({ created, from }) => {
     const isLater = created.line > change.line && (created.exchange?.at ?? 0) > turn.entered.at;
-    const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND_TRIP && other.to > from)).size >= evidence.quorum;
+    const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND_TRIP && other.to > from)).size >= run.servers.grantsNeeded;
     // A lease that was seen extended after a rival's hold fails the run anyway, however soon the holder leaves.
     const followsRival =
       (turn.extendedAt ?? 0) > change.at &&
       exited?.how === 'done' &&
-      evidence.entriesOfKey(key, change.at, from).some((other) => wasUsed(other, from));
+      run.entries.ofKey(key, change.at, from).some((other) => wasUsed(other, from));
     const reaction = followsRival ? 0 : REACTION_TIME;
-    return isLater && hasQuorum && evidence.workedOnAfter(turn, created.exchange?.reply?.at ?? evidence.end) > reaction;
+    return isLater && hasQuorum && workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction;
   });
   // Another asker of the process may have taken the free lock.
   const mayHaveAsked = (other: Turn): boolean => other !== turn && (other.asker !== asker || !other.asked);
-  if (!retaken || evidence.turnsAt(retaken, retaken.from - ROUND_TRIP, retaken.from + REACTION_TIME).some(mayHaveAsked)) return undefined;
+  if (!retaken || run.turns.ofOwner(retaken, retaken.from - ROUND_TRIP, retaken.from + REACTION_TIME).some(mayHaveAsked)) return undefined;
   return {
     name: 'continuity:silent-retake',
     contenders: [asker],
@@ -39,38 +43,38 @@ const silentRetake = ({ turn, change }: Loss, evidence: Evidence): Accusation | 
 };
 
 /** The first two renewals on one server that the holder has heard of and outlasted. */
-const twoRounds = (exchanges: readonly Exchange[], { turn }: Loss, evidence: Evidence): readonly Exchange[] | undefined => {
+const twoRounds = (exchanges: readonly Exchange[], { turn }: WatchedLoss, run: RunState): readonly Exchange[] | undefined => {
   const [first] = exchanges;
   const second = exchanges.find(({ at }) => first?.reply && at > first.reply.at + ROUND_TRIP);
-  return first && second?.reply && evidence.workedOnAfter(turn, second.reply.at) > REACTION_TIME ? [first, second] : undefined;
+  return first && second?.reply && workedOnAfter(turn, second.reply.at, run) > REACTION_TIME ? [first, second] : undefined;
 };
 
 type IsRenewal = (exchange: Exchange) => boolean;
 
 /** A renewal is known by its effect. If none has succeeded in the run, it is the request that sets an expiry, and does not acquire. */
-const renewalTest = ({ entries }: Evidence): IsRenewal => {
+const renewalTest = ({ entries }: RunState): IsRenewal => {
   const shapesOf = (changes: readonly (Change | undefined)[]) => new Set(changes.flatMap((change) => change?.exchange?.shape ?? []));
-  const renewals = shapesOf(entries.flatMap(renewalsOf));
+  const renewals = shapesOf(entries.all.flatMap(renewalsOf));
   if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
-  const others = shapesOf(entries.flatMap(({ created, ended }) => [created, ended]));
+  const others = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
   return ({ shape, setsExpiry, reply }) => setsExpiry === true && !others.has(shape) && reply?.refused === true;
 };
 
-const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): Accusation | undefined => {
+const ignoredRefusal = (loss: WatchedLoss, isRenewal: IsRenewal, run: RunState): Accusation | undefined => {
   const { turn, change } = loss;
   const { asker, process, key, exited } = turn;
-  const { stores, quorum } = evidence;
-  const end = exited?.at ?? evidence.end;
+  const [{ stores }, quorum] = [run.entries, run.servers.grantsNeeded];
+  const end = exited?.at ?? run.entries.end;
   // The renewals of another hold, or of a key that was taken again, are no refusals.
-  if (evidence.turnsAt({ owner: process, key }, change.at, end).length > 1 || !turn.asked) return undefined;
-  const own = evidence.ownEntries(turn, change.at, end);
+  if (run.turns.ofOwner({ owner: process, key }, change.at, end).length > 1 || !turn.asked) return undefined;
+  const own = run.entries.ofTurn(turn, change.at, end);
   if (storesOf(own.filter(({ to }) => to > change.at + ROUND_TRIP)).size >= quorum) return undefined;
-  const answered = evidence
-    .lockExchanges(process, change.at, end)
+  const answered = run.traffic
+    .lockRequestsOf(process, change.at, end)
     .filter((exchange) => exchange.reply && !exchange.reply.error && isRenewal(exchange));
   const roundsOf = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
-      .flatMap((ofNode) => [twoRounds(ofNode, loss, evidence) ?? []])
+      .flatMap((ofNode) => [twoRounds(ofNode, loss, run) ?? []])
       .filter(({ length }) => length > 0);
   const refusals = roundsOf(answered.filter(({ changes }) => changes.length === 0));
   const renewals = roundsOf(answered.filter(({ changes }) => changes.length > 0));
@@ -94,10 +98,10 @@ const ignoredRefusal = (loss: Loss, isRenewal: IsRenewal, evidence: Evidence): A
   };
 };
 
-export function* heedRefusal(evidence: Evidence, losses: readonly Loss[]): Generator<Accusation | undefined> {
-  const isRenewal = renewalTest(evidence);
+export function* heedRefusal(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
+  const isRenewal = renewalTest(run);
   for (const loss of losses) {
     if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
-    yield silentRetake(loss, evidence) ?? ignoredRefusal(loss, isRenewal, evidence);
+    yield silentRetake(loss, run) ?? ignoredRefusal(loss, isRenewal, run);
   }
 }

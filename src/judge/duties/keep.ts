@@ -1,40 +1,43 @@
 /** Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an earlier one. */
+
+import type { Entry } from '../../history/entries.ts';
+import { lastWrite, renewalsOf } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { HeldTurn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { nanos } from '../../model/time.ts';
 import { nearlyAll, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
-import type { Entry, Exchange } from './entries.ts';
-import { type Evidence, lastWrite, renewalsOf } from './evidence.ts';
-import type { Loss } from './losses.ts';
+import { workedOnAfter } from './allowances.ts';
+import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
-import type { HeldTurn } from './turns.ts';
 
 /** Whether faults hit some servers during the hold, and spared the holder and a quorum. A server that confirmed a renewal after its fault is spared. */
-const metMinorityFault = ({ turn, entry, change }: Loss, evidence: Evidence): boolean => {
-  const faults = evidence.faultsOn(turn.process, turn.from, change.at);
-  const renewals = evidence.ownEntries(turn, turn.from, change.at).flatMap(renewalsOf);
+const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): boolean => {
+  const faults = run.faults.disturbing(turn.process, 'servers', turn.from, change.at);
+  const renewals = run.entries.ofTurn(turn, turn.from, change.at).flatMap(renewalsOf);
   const hasRecovered = (server: string, { healedAt }: FaultSpan): boolean =>
     renewals.some(({ node, exchange }) => node === server && exchange?.reply && exchange.at > healedAt && exchange.reply.at < change.at);
-  const hit = new Set(faults.flatMap((fault) => evidence.run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault))));
+  const hit = new Set(faults.flatMap((fault) => run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault))));
   // Any pause can make the last renewal time out. An earlier one matters only if it took much of the lease.
-  const lastRenewedAt = Math.max(turn.from, evidence.earliest(lastWrite(entry, change.at)) - RECORDING_LAG);
+  const lastRenewedAt = Math.max(turn.from, lastWrite(entry, change.at).earliestAt - RECORDING_LAG);
   const wasHeldUp =
     faults.some(({ targets }) => targets.some(isContenderName)) ||
-    evidence.paused(turn.process, lastRenewedAt, change.at) > 0 ||
-    evidence.paused(turn.process, turn.from, change.at) > (evidence.run.lock.lease ?? 0) / 10;
-  return evidence.quorum > 1 && hit.size > 0 && evidence.stores.length - hit.size >= evidence.quorum && !wasHeldUp;
+    run.pauses.withTap(turn.process, lastRenewedAt, change.at) > 0 ||
+    run.pauses.withTap(turn.process, turn.from, change.at) > (run.lock.lease ?? 0) / 10;
+  return run.servers.grantsNeeded > 1 && hit.size > 0 && run.entries.stores.length - hit.size >= run.servers.grantsNeeded && !wasHeldUp;
 };
 
-const earlyRelease = (loss: Loss, evidence: Evidence): Accusation | undefined => {
+const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, entry, change } = loss;
   const { asker, process, key, entered, exited } = turn;
-  if (change.what !== 'deleted' || change.by !== process || evidence.earliest(change) < entered.at || exited?.how === 'left')
-    return undefined;
+  if (change.what !== 'deleted' || change.by !== process || change.earliestAt < entered.at || exited?.how === 'left') return undefined;
   // A lock may give its key up when it cannot renew it, if it tells its holder at once.
-  const isSilent = evidence.workedOnAfter(turn, change.at) > REACTION_TIME + RECORDING_LAG && !turn.wasRefusedExtension;
-  if (!isSilent && !(turn.asked && metMinorityFault(loss, evidence))) return undefined;
+  const isSilent = workedOnAfter(turn, change.at, run) > REACTION_TIME + RECORDING_LAG && !turn.wasRefusedExtension;
+  if (!isSilent && !(turn.asked && metMinorityFault(loss, run))) return undefined;
   return {
     name: 'continuity:early-release',
     contenders: [asker],
@@ -46,10 +49,10 @@ const earlyRelease = (loss: Loss, evidence: Evidence): Accusation | undefined =>
 };
 
 /** The requests that kept an entry alive during a hold. */
-const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, evidence: Evidence): Exchange[] => {
-  const end = Math.min(entry.to, exited?.at ?? evidence.end);
+const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, run: RunState): Exchange[] => {
+  const end = Math.min(entry.to, exited?.at ?? run.entries.end);
   const heartbeats = entry.created.ephemeral
-    ? evidence.exchanges(process, entered.at, end).filter(({ topic }) => topic === 'heartbeat')
+    ? run.traffic.sentBy(process, entered.at, end).filter(({ topic }) => topic === 'heartbeat')
     : [];
   return [
     ...renewalsOf(entry).flatMap(({ exchange }) => (exchange && exchange.at > entered.at && exchange.at < end ? exchange : [])),
@@ -58,33 +61,33 @@ const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, eviden
 };
 
 /** A request that a holder sent by itself after its key had expired, and that changed nothing: a renewal that came too late. */
-const lateRenewal = (entry: Entry, turn: HeldTurn, evidence: Evidence): Exchange | undefined => {
+const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | undefined => {
   const { process, entered, exited } = turn;
   if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) return undefined;
-  const isAlone = evidence.turnsAt(entry, entered.at, exited.at).length === 1;
-  if (!turn.asked || !isAlone || evidence.hasLostConnection(process, entered.at, exited.at)) return undefined;
-  const since = evidence.earliest(entry.ended);
-  return evidence.lockExchanges(process, since, exited.at).find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
+  const isAlone = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
+  if (!turn.asked || !isAlone || run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0) return undefined;
+  const since = entry.ended.earliestAt;
+  return run.traffic.lockRequestsOf(process, since, exited.at).find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
 };
 
-const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Accusation | undefined => {
+const stoppedRenewing = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
-  if (change.what !== 'expired' || turn.isExtendedOnDemand || evidence.workedOnAfter(turn, change.at) <= 0) return undefined;
-  const renewals = keepAlives(entry, turn, evidence);
+  if (change.what !== 'expired' || turn.isExtendedOnDemand || workedOnAfter(turn, change.at, run) <= 0) return undefined;
+  const renewals = keepAlives(entry, turn, run);
   const since = renewals.at(-1)?.at ?? entered.at;
   const isUndisturbed =
-    evidence.faultsOn(process, from, change.at).length === 0 &&
-    evidence.paused(process, from, change.at) < (change.at - since) / 10 &&
-    !evidence.hasLostConnection(process, entered.at, change.at);
-  if (!isUndisturbed || change.at - since < nearlyAll(evidence.run.lock.lease ?? evidence.run.lock.session ?? 0)) return undefined;
+    run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
+    run.pauses.withTap(process, from, change.at) < (change.at - since) / 10 &&
+    run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
+  if (!isUndisturbed || change.at - since < nearlyAll(run.lock.lease ?? run.lock.session ?? 0)) return undefined;
   // A lock may limit its renewals on purpose. So another hold must show that it renews more often, and sooner.
-  for (const earlier of evidence.holds.filter((other) => other.entered.at < entered.at && other.process === process)) {
-    const [kept] = evidence.ownEntries(earlier, earlier.entered.at);
-    const inTime = kept && keepAlives(kept, earlier, evidence)[renewals.length];
-    const isSilent = evidence.lockExchanges(process, entered.at, turn.exited?.at ?? evidence.end).length === 0;
-    const renewal = inTime ?? (kept && isSilent ? lateRenewal(kept, earlier, evidence) : undefined);
+  for (const earlier of run.turns.held.filter((other) => other.entered.at < entered.at && other.process === process)) {
+    const [kept] = run.entries.ofTurn(earlier, earlier.entered.at);
+    const inTime = kept && keepAlives(kept, earlier, run)[renewals.length];
+    const isSilent = run.traffic.lockRequestsOf(process, entered.at, turn.exited?.at ?? run.entries.end).length === 0;
+    const renewal = inTime ?? (kept && isSilent ? lateRenewal(kept, earlier, run) : undefined);
     // A holder that was paused renews late, so this hold must have lasted for as long.
-    const timeToRenew = inTime ? change.at - entered.at : evidence.workedOnAfter(turn, entered.at);
+    const timeToRenew = inTime ? change.at - entered.at : workedOnAfter(turn, entered.at, run);
     if (!renewal || renewal.at - earlier.entered.at > timeToRenew) continue;
     return {
       name: 'continuity:stopped-renewing',
@@ -106,7 +109,7 @@ const stoppedRenewing = ({ turn, entry, change }: Loss, evidence: Evidence): Acc
 const TREND = 3;
 
 /** A delayed renewal shortens the lease once, and a lock that limits its holds stops moving the expiry. Neither is this. */
-const shrinkingLease = ({ turn, entry, change }: Loss, evidence: Evidence): Accusation | undefined => {
+const shrinkingLease = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
   const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) => (write.ttl ? [{ write, left: nanos(write.ttl) }] : []));
   const [first, last] = [writes[0], writes.at(-1)];
@@ -121,8 +124,8 @@ const shrinkingLease = ({ turn, entry, change }: Loss, evidence: Evidence): Accu
   // The key ran out before its next renewal was due.
   const wasDueLater = last.left < Math.max(...trend.map(({ passed }) => passed)) && last.left < 0.8 * first.left;
   const isUndisturbed =
-    evidence.faultsOn(process, entered.at, change.at).every(({ kind }) => effectsOf(kind).delaysLinks) &&
-    evidence.paused(process, entered.at, change.at) < (first.left - last.left) / 2;
+    run.faults.disturbing(process, 'servers', entered.at, change.at).every(({ kind }) => effectsOf(kind).delaysLinks) &&
+    run.pauses.withTap(process, entered.at, change.at) < (first.left - last.left) / 2;
   if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
   return {
     name: 'continuity:shrinking-lease',
@@ -137,6 +140,6 @@ const shrinkingLease = ({ turn, entry, change }: Loss, evidence: Evidence): Accu
   };
 };
 
-export function* keepIt(evidence: Evidence, losses: readonly Loss[]): Generator<Accusation | undefined> {
-  for (const loss of losses) yield shrinkingLease(loss, evidence) ?? earlyRelease(loss, evidence) ?? stoppedRenewing(loss, evidence);
+export function* keepIt(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
+  for (const loss of losses) yield shrinkingLease(loss, run) ?? earlyRelease(loss, run) ?? stoppedRenewing(loss, run);
 }

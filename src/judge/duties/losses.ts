@@ -1,30 +1,20 @@
-/** Finds the moment at which a holder lost its lock: its entries were left on fewer servers than a grant needs. */
-import type { Change, Entry } from './entries.ts';
-import { type Evidence, storesOf } from './evidence.ts';
-import type { HeldTurn } from './turns.ts';
+/** The losses on which duties are judged: a watch saw the change that took the key from a holder that was inside. */
+import type { Entry } from '../../history/entries.ts';
+import { lossOf } from '../../history/loss.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Change } from '../../history/traffic.ts';
+import type { HeldTurn } from '../../history/turns.ts';
 
-export interface Loss {
+export interface WatchedLoss {
   readonly turn: HeldTurn;
   /** The entry whose end decided it. */
   readonly entry: Entry;
   readonly change: Change;
 }
 
-const lossOf = (turn: HeldTurn, evidence: Evidence): Loss | undefined => {
-  const { entered, exited } = turn;
-  const own = evidence.ownEntries(turn, entered.at, exited?.at ?? evidence.end);
-  if (storesOf(own.filter(({ from }) => from <= entered.at)).size < evidence.quorum) return undefined;
-  for (const entry of own.toSorted((one, other) => one.to - other.to)) {
-    const { ended: change, to } = entry;
-    if (!change || to >= (exited?.at ?? evidence.end)) continue;
-    // A request may replace an entry, and a server without a watch may still have one.
-    const remains = (other: Entry): boolean =>
-      (other.created.line < change.line || (change.request !== undefined && other.created.request === change.request)) &&
-      (other.ended ? other.ended.line > change.line : other.to >= to || evidence.quorum > 1);
-    if (storesOf(own.filter(remains)).size < evidence.quorum) return { turn, entry, change };
-  }
-  return undefined;
-};
-
-/** The first loss of each hold. */
-export const lossesIn = (evidence: Evidence): Loss[] => evidence.holds.flatMap((turn) => lossOf(turn, evidence) ?? []);
+export const lossesIn = (run: RunState): WatchedLoss[] =>
+  run.holds.all.flatMap((hold) => {
+    const [turn, entry] = [run.turns.of(hold), lossOf(hold, run)?.entry];
+    const isDuringHold = entry && entry.to >= hold.enterAt && entry.to < (turn.exited?.at ?? run.entries.end);
+    return isDuringHold && entry.ended ? [{ turn, entry, change: entry.ended }] : [];
+  });

@@ -1,6 +1,10 @@
 /** Makes the finding of a broken duty, with the lines that prove it. */
 
+import type { Entry } from '../../history/entries.ts';
 import { isRedis } from '../../history/quorum.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
+import type { Turn } from '../../history/turns.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { BREACHES, type BreachName, checkOf, classOf } from '../../model/failures.ts';
 import { processOf } from '../../model/life.ts';
@@ -8,9 +12,6 @@ import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
-import type { Change, Exchange } from './entries.ts';
-import type { Evidence } from './evidence.ts';
-import type { Turn } from './turns.ts';
 
 const FAULTS_SHOWN = 2;
 
@@ -62,6 +63,19 @@ export const endLine = ({ asker, exited, died }: Turn, before: Nanos = Number.PO
   return died && died.at <= before ? [{ ...died, actor: asker, text: EXITS.died }] : [];
 };
 
+/** A place in a queue is named after its owner's session. This process has asked for a place of the same name. */
+export const sharesSession = (
+  process: string,
+  { created: { queued, entry = '', exchange } }: Entry,
+  before: Nanos,
+  { traffic }: RunState,
+): boolean => {
+  const place = queued && exchange?.keys?.find((key) => key.endsWith(entry));
+  return (
+    !!place && traffic.lockRequestsOf(process, 0, before).some(({ shape, keys }) => shape === exchange?.shape && keys?.includes(place))
+  );
+};
+
 export const OWN_IDENTITY =
   'Give each holder its own identity on the server: a unique token, or a session or connection that no other holder uses.';
 
@@ -80,26 +94,28 @@ export interface Accusation {
 }
 
 /** The results of a transaction's requests are in the reply to its commit. */
-const resultsOf = ({ actor, node, at, line }: ProofLine, evidence: Evidence): ProofLine[] => {
-  const sent = evidence.lockExchanges(actor, at, evidence.end);
+const resultsOf = ({ actor, node, at, line }: ProofLine, run: RunState): ProofLine[] => {
+  const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
   if (!sent.find((one) => one.line === line)?.reply?.deferred) return [];
   const commit = sent.find((one) => one.commits && one.node === node && one.line > line);
   return commit ? [exchangeLine(commit)] : [];
 };
 
-const usualAdvice = (name: BreachName, { quorum, stores, run }: Evidence): string => {
+const usualAdvice = (name: BreachName, { servers, entries, begin }: RunState): string => {
   const { advice } = BREACHES[name];
-  return typeof advice === 'string' ? advice : advice({ quorum, count: stores.length, isRedis: isRedis(run.begin) });
+  return typeof advice === 'string'
+    ? advice
+    : advice({ quorum: servers.grantsNeeded, count: entries.stores.length, isRedis: isRedis(begin) });
 };
 
-export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, evidence: Evidence): Finding => {
+export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, run: RunState): Finding => {
   const times = lines.map(({ at }) => at);
   const [from, to] = [Math.min(...times), Math.max(...times)];
-  const faults = evidence
-    .faultsOn(processOf(contenders[0]), faultsSince ?? from, to)
+  const faults = run.faults
+    .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
     .map(({ injectAt, injectLine, words }): ProofLine => ({ at: injectAt, line: injectLine, actor: 'test', text: words }));
-  const all = [...faults, ...lines.flatMap((line) => resultsOf(line, evidence)), ...lines];
+  const all = [...faults, ...lines.flatMap((line) => resultsOf(line, run)), ...lines];
   const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
   return {
     check: checkOf(name),
@@ -111,6 +127,6 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
     to,
     lines: proof.map(({ line }) => line).toSorted((one, other) => one - other),
     counts: true,
-    breach: { name, advice: advice ?? usualAdvice(name, evidence), proof },
+    breach: { name, advice: advice ?? usualAdvice(name, run), proof },
   };
 };

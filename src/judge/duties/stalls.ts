@@ -1,12 +1,13 @@
 /** Finds the times in which an asker waited, nobody held the lock, and no fault was on. */
+
+import type { RunState } from '../../history/run-state.ts';
+import { SpanIndex } from '../../history/span-index.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
+import type { Turn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
-import type { Evidence } from './evidence.ts';
-import { SpanIndex } from './span-index.ts';
-import type { Turn } from './turns.ts';
 
 export interface Stall extends TimeSpan {
   /** The attempts of one asker, one after the other. */
@@ -36,22 +37,25 @@ const without = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
   return parts;
 };
 
-export const stallsIn = ({ turns, holds, run, end }: Evidence): Stall[] => {
+export const stallsIn = (run: RunState): Stall[] => {
+  const { end } = run.entries;
   // A dead contender is in nobody's way.
   const faults = run.faults.all.map(({ kind, injectAt, healedAt }) => ({
     from: injectAt,
     to: effectsOf(kind).killsContender ? injectAt : healedAt,
   }));
-  const busy = new SpanIndex([...faults, ...holds.map(({ entered, exited }) => ({ from: entered.at, to: exited?.at ?? end }))]);
+  const holds = run.turns.held.map(({ entered, exited }) => ({ from: entered.at, to: exited?.at ?? end }));
+  const busy = new SpanIndex<TimeSpan>();
+  for (const span of [...holds, ...faults]) busy.add('', span);
   const askers = grouped(
-    turns.filter(({ asked }) => asked),
+    run.turns.all.filter(({ asked }) => asked),
     ({ asker }) => asker,
   );
   return [...askers.values()]
     .flatMap((ofAsker) => waitsOf(ofAsker, end))
     .filter(({ from, to }) => to - from > BUSY_DELAY)
-    .flatMap((wait) => without(wait, busy.touching(wait.from, wait.to)));
+    .flatMap((wait) => without(wait, busy.touching('', wait.from, wait.to)));
 };
 
 /** The longest time for which the servers, or the lock's own rule, may keep the lock for an owner that has vanished. */
-export const patienceOf = ({ run: { lock } }: Evidence): Nanos => lock.outlivesOwner || (lock.hiddenLease ?? 0);
+export const patienceOf = ({ lock }: RunState): Nanos => lock.outlivesOwner || (lock.hiddenLease ?? 0);

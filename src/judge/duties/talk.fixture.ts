@@ -6,8 +6,6 @@ import { type ChangeLine, type RequestLine, TAP } from '../../model/conversation
 import type { Begin } from '../../model/event.ts';
 import { EventDispatcher } from '../checkers/event-dispatcher.ts';
 import { breachesIn } from './breaches.ts';
-import { Conversation } from './conversation.ts';
-import type { Evidence } from './evidence.ts';
 
 type Change = Omit<ChangeLine, 'type' | 'key' | 'node'> & { readonly key?: string };
 type Effect = Omit<Change, 'by' | 'request'>;
@@ -100,17 +98,17 @@ export class Talk extends HistoryBuilder {
     return this.line('nemesis', { ...fault, phase: 'healed' });
   }
 
-  get evidence(): Evidence {
+  get run(): RunState {
     const run = new RunState(this.events[0] as Begin);
-    const [dispatcher, conversation] = [new EventDispatcher(run), new Conversation(run)];
-    dispatcher.add(conversation.on);
+    const dispatcher = new EventDispatcher(run);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
     // Tests state a request by its text, as older histories do.
     for (const [index, event] of this.events.map(upgradeOfLines()).entries()) dispatcher.dispatch(event, index + 1);
-    return conversation.conclude(dispatcher.lastAt);
+    dispatcher.end(this.events.length);
+    return run;
   }
 
   get breaches(): string[] {
-    return breachesIn(this.evidence).map(({ breach }) => breach?.name ?? '');
+    return breachesIn(this.run).map(({ breach }) => breach?.name ?? '');
   }
 }

@@ -1,14 +1,19 @@
 /** Touch only your own: no request deletes, overwrites or prolongs the entry of another holder. Taking over an expired record is no breach. */
+
+import type { Entry } from '../../history/entries.ts';
+import { lastWrite } from '../../history/entries.ts';
 import { isRedis } from '../../history/quorum.ts';
-import { storedTimes } from '../../history/stored-times.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
+import type { Change } from '../../history/traffic.ts';
+import type { HeldTurn } from '../../history/turns.ts';
+import { wasHeld } from '../../history/turns.ts';
+import { hasOneHolder } from '../../model/contract.ts';
 import type { BreachName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { millis, type Nanos, nanos } from '../../model/time.ts';
-import { CLOCK_ERROR, RECORDING_LAG } from '../../model/tolerances.ts';
-import type { Change, Entry } from './entries.ts';
-import { type Evidence, lastWrite } from './evidence.ts';
-import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY } from './proof.ts';
-import { type HeldTurn, NEVER, wasHeld } from './turns.ts';
+import { type Nanos, nanos } from '../../model/time.ts';
+import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../../model/tolerances.ts';
+import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
 
 const WRONGS = {
   deleted: { name: 'release:foreign-delete', verb: 'deleted' },
@@ -17,66 +22,60 @@ const WRONGS = {
 } as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string }>>;
 
 /** The hold that rested on this entry at that time. */
-const holdOn = (entry: Entry, at: Nanos, evidence: Evidence): HeldTurn | undefined =>
-  evidence
-    .turnsAt(entry, at)
+const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
+  run.turns
+    .ofOwner(entry, at)
     .filter(wasHeld)
     .find((turn) => {
-      const latest = evidence.ownEntries(turn, entry.from, Math.max(at, turn.entered.at)).findLast(({ node }) => node === entry.node);
+      const latest = run.entries.ofTurn(turn, entry.from, Math.max(at, turn.entered.at)).findLast(({ node }) => node === entry.node);
       return at < (turn.exited?.at ?? NEVER) && (latest === entry || latest?.created.request === entry.created.request);
     });
 
 /** The age from which a record may count as expired. If its value has a time, its time to live may be a mere clean-up. */
-const earliestEndOf = ({ key, node, owner }: Entry, write: Change, evidence: Evidence): Nanos => {
-  const { begin, lock } = evidence.run;
-  const fields = evidence
-    .entriesOfKey(key, write.at - RECORDING_LAG, write.at + RECORDING_LAG)
-    .filter((other) => other.node === node && other.owner === owner);
-  const now = Date.parse(begin.startedAt) + millis(write.at);
-  const times = fields.flatMap((field) => storedTimes(lastWrite(field, write.at + RECORDING_LAG).value, now));
-  if (times.length === 0) return write.ttl === undefined || lock.hiddenLease !== undefined ? RECORDING_LAG : nanos(write.ttl) / 2;
-  const stored = Math.max(...times.map(({ ahead, isWholeSeconds }) => ahead - (isWholeSeconds ? 1_000 : 0)));
-  return Math.max(RECORDING_LAG, nanos(Math.min(stored, write.ttl ?? stored)) / 2);
+const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
+  if (!stored?.isDated) return ttl === undefined || lock.hiddenLease !== undefined ? RECORDING_LAG : leastRemaining(nanos(ttl));
+  const { ahead = 0, isWholeSeconds = false } = stored.end ?? {};
+  return Math.max(RECORDING_LAG, leastRemaining(nanos(Math.min(ahead - (isWholeSeconds ? 1_000 : 0), ttl ?? ahead))));
 };
 
 /** A contender that acquires may find a record that has expired by the lock's own rule, which the servers do not know. */
-const mayTakeOver = (change: Change, entry: Entry, evidence: Evidence): boolean => {
-  const sentAt = evidence.earliest(change);
-  const turns = evidence.turnsAt({ owner: change.by, key: entry.key }, sentAt);
-  const isAcquiring = evidence.run.lock.evidence === 'self-driven' || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
+const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
+  const sentAt = change.earliestAt;
+  const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
+  const isAcquiring = run.lock.evidence === 'self-driven' || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
   if (!isAcquiring) return false;
   const write = lastWrite(entry, change.at);
-  const movesClock = evidence
-    .faultsOn(change.by ?? '', write.at, change.at)
+  const movesClock = run.faults
+    .disturbing(change.by ?? '', 'servers', write.at, change.at)
     .some(({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock);
-  return movesClock || change.at - evidence.earliest(write) > earliestEndOf(entry, write, evidence);
+  return movesClock || change.at - write.earliestAt > earliestEndOf(entry, write, run);
 };
 
-const prolongs = (change: Change, entry: Entry, evidence: Evidence): boolean => {
+const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
   if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + CLOCK_ERROR) return false;
   // A key with entries of several contenders has one time to live.
-  return !evidence
-    .entriesOfKey(entry.key, change.at, change.at + CLOCK_ERROR)
+  return !run.entries
+    .ofKey(entry.key, change.at, change.at + CLOCK_ERROR)
     .some(({ owner, node }) => owner === change.by && node === entry.node);
 };
 
-const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | undefined => {
+const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
   const { by: culprit, what, exchange } = change;
   if (culprit === undefined || culprit === entry.owner || !(what === 'deleted' || what === 'overwritten' || what === 'renewed'))
     return undefined;
-  if (what !== 'deleted' && !evidence.isMutex) return undefined;
-  const victim = holdOn(entry, change.at, evidence);
-  if (!victim || (what === 'renewed' ? !prolongs(change, entry, evidence) : mayTakeOver(change, entry, evidence))) return undefined;
+  if (what !== 'deleted' && !hasOneHolder(run.contract)) return undefined;
+  const victim = holdOn(entry, change.at, run);
+  if (!victim || (what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run))) return undefined;
   const { name, verb } = WRONGS[what];
-  const turn = evidence.turnsAt({ owner: culprit, key: entry.key }, evidence.earliest(change)).at(-1);
-  const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find((at) => at !== undefined && at <= evidence.earliest(change));
+  const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
+  const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find((at) => at !== undefined && at <= change.earliestAt);
   // It may have checked whose key it is, in a request of its own.
-  const check = evidence
-    .lockExchanges(culprit, since ?? change.at, evidence.earliest(change))
+  const check = run.traffic
+    .lockRequestsOf(culprit, since ?? change.at, change.earliestAt)
     .findLast(({ id, node, changes }) => id !== exchange?.id && node === exchange?.node && changes.length === 0);
   const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
-  const means = isRedis(evidence.run.begin) ? 'SET … NX PX, or a script' : 'a conditional request';
+  const means = isRedis(run.begin) ? 'SET … NX PX, or a script' : 'a conditional request';
   // A proof lists requests as they were sent, and those of one moment as the server ran them.
   const wasOvertaken = exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
   const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
@@ -85,7 +84,7 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
     contenders: [culprit, victim.asker],
     key: victim.key,
     text: `${culprit} ${verb} ${entry.key}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
-    advice: evidence.sharesSession(culprit, entry, change.at)
+    advice: sharesSession(culprit, entry, change.at, run)
       ? OWN_IDENTITY
       : isAcquire
         ? `Check the key, take it and set its expiry in one request: ${means}.`
@@ -102,9 +101,9 @@ const accuse = (change: Change, entry: Entry, evidence: Evidence): Accusation | 
   };
 };
 
-export function* touchOnlyYourOwn(evidence: Evidence): Generator<Accusation | undefined> {
-  for (const entry of evidence.entries) {
+export function* touchOnlyYourOwn(run: RunState): Generator<Accusation | undefined> {
+  for (const entry of run.entries.all) {
     const renewals = entry.updates.filter(({ what }) => what === 'renewed');
-    for (const change of [...renewals, ...(entry.ended ? [entry.ended] : [])]) yield accuse(change, entry, evidence);
+    for (const change of [...renewals, ...(entry.ended ? [entry.ended] : [])]) yield accuse(change, entry, run);
   }
 }

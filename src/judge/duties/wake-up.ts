@@ -1,14 +1,17 @@
 /** Wake up: a waiter that runs and is connected gets a lock that is free. Backoff, lock delays and fair queues are no breach. */
+
+import type { Entry } from '../../history/entries.ts';
+import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { Turn } from '../../history/turns.ts';
+import { hasOneHolder } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
-import type { Entry, Exchange } from './entries.ts';
-import type { Evidence } from './evidence.ts';
 import { type Accusation, askLine, changeLine, enterLine, errorInWords, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
-import type { Turn } from './turns.ts';
 
 /** Any waiter may take so many times as long as its slowest handover without a fault. */
 const SLOWDOWN = 3;
@@ -22,11 +25,11 @@ interface Opening {
   readonly place: Entry | undefined;
 }
 
-const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, evidence: Evidence): Opening | undefined => {
-  const from = Math.max(stalledAt, evidence.watchedSince(to));
+const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, run: RunState): Opening | undefined => {
+  const from = Math.max(stalledAt, Math.max(...run.entries.stores.map((store) => run.entries.watchedSince(store, to))));
   if (from >= to) return undefined;
   // The grant that ends the stall is in nobody's way.
-  const entries = evidence.entriesOfKey(key, from - RECORDING_LAG, to - RECORDING_LAG);
+  const entries = run.entries.ofKey(key, from - RECORDING_LAG, to - RECORDING_LAG);
   const [first] = entries.filter((entry) => entry.to >= to - RECORDING_LAG);
   if (first && !(first.created.queued && first.owner === process)) return undefined;
   // An owner that has queued again waits behind its own abandoned entry.
@@ -39,14 +42,14 @@ const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, ev
 };
 
 /** How long waiters took to enter after a release, where no fault met them. */
-const handoversIn = (evidence: Evidence): Nanos[] =>
-  evidence.holds.flatMap(({ key, process, from, entered, asked }) => {
-    const released = evidence.entriesOfKey(key, from, entered.at).findLast(({ owner, to }) => owner !== process && to <= entered.at);
-    const isCalm = asked && released?.ended?.what === 'deleted' && evidence.faultsOn(process, from, entered.at).length === 0;
+const handoversIn = (run: RunState): Nanos[] =>
+  run.turns.held.flatMap(({ key, process, from, entered, asked }) => {
+    const released = run.entries.ofKey(key, from, entered.at).findLast(({ owner, to }) => owner !== process && to <= entered.at);
+    const isCalm = asked && released?.ended?.what === 'deleted' && run.faults.disturbing(process, 'servers', from, entered.at).length === 0;
     return isCalm ? [entered.at - released.to] : [];
   });
 
-const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], evidence: Evidence): Nanos => {
+const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], run: RunState): Nanos => {
   const { process, from } = stall.turns[0];
   const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
   // Its notification cannot have been lost on the way, or have gone to another waiter.
@@ -54,16 +57,16 @@ const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], e
     last?.ended?.what === 'deleted' &&
     last.ended.by !== undefined &&
     last.owner !== process &&
-    evidence.exchanges(process, from, stall.to).some(({ listens }) => listens) &&
-    !evidence.hasLostConnection(process, from, stall.to) &&
-    evidence.turns.every((turn) => turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to);
-  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? BUSY_DELAY : evidence.run.lock.longestWait);
+    run.traffic.sentBy(process, from, stall.to).some(({ listens }) => listens) &&
+    run.traffic.disconnectsOf(process, from, stall.to).length === 0 &&
+    run.turns.all.every((turn) => turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to);
+  return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? BUSY_DELAY : run.lock.longestWait);
 };
 
 /** `bound`: how long other errors may last. A server or a queue may need that time, but only the client can load a forgotten script. */
-const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
+const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, run: RunState): Accusation | undefined => {
   const [{ asker, process, key }] = turns;
-  const sent = evidence.lockExchanges(process, from, to);
+  const sent = run.traffic.lockRequestsOf(process, from, to);
   const errors = sent.filter(({ reply }) => reply?.error && reply.errorKind !== 'unready');
   const last = errors.at(-1);
   // The asker has recovered from an error if the same request has worked since.
@@ -71,7 +74,7 @@ const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evi
   const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const [error, lacksScript] = [errorInWords(last), last.reply?.errorKind === 'unknown-script'];
-  if (to - from < (lacksScript ? 2 * BUSY_DELAY + evidence.paused(process, from, to) : bound)) return undefined;
+  if (to - from < (lacksScript ? 2 * BUSY_DELAY + run.pauses.withTap(process, from, to) : bound)) return undefined;
   return {
     name: 'liveness:never-granted',
     contenders: [asker],
@@ -86,18 +89,18 @@ const neverGranted = ({ to, turns }: Stall, { from }: Opening, bound: Nanos, evi
 };
 
 /** A fair lock on Redis keeps its queue in other keys, where the place of a waiter that is gone may last. */
-const mayBeQueued = ({ turns: [{ process }] }: Stall, { from, place }: Opening, sent: readonly Exchange[], evidence: Evidence): boolean =>
+const mayBeQueued = ({ turns: [{ process }] }: Stall, { from, place }: Opening, sent: readonly Exchange[], run: RunState): boolean =>
   !place &&
   (sent.some(({ listens, reply, changes }) => !listens && reply && !reply.error && changes.length === 0) ||
-    evidence.turns.some((turn) => turn.process !== process && turn.died && !turn.entered && turn.to < from));
+    run.turns.all.some((turn) => turn.process !== process && turn.died && !turn.entered && turn.to < from));
 
 /** A client that backs off may stay away for about as long as it was cut off. */
-const neverReconnects = (turn: Turn, { from, to }: TimeSpan, bound: Nanos, evidence: Evidence): Accusation | undefined => {
+const neverReconnects = (turn: Turn, { from, to }: TimeSpan, bound: Nanos, run: RunState): Accusation | undefined => {
   const { asker, process, key } = turn;
-  const faults = evidence.faultsOn(process, turn.from, to);
+  const faults = run.faults.disturbing(process, 'servers', turn.from, to);
   const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
   if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < bound + outage) return undefined;
-  const last = evidence.exchanges(process, turn.from, to).at(-1);
+  const last = run.traffic.sentBy(process, turn.from, to).at(-1);
   return {
     name: 'liveness:no-reconnect',
     contenders: [asker],
@@ -117,21 +120,21 @@ const adviceOnSleep = (seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 
 };
 
 /** `bound`: how long it may sleep beside a free lock. */
-const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evidence): Accusation | undefined => {
+const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, run: RunState): Accusation | undefined => {
   const { to, turns } = stall;
   const { from, last, place } = opening;
   const turn = turns.findLast((one) => one.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
-  const cutOffAt = evidence.lastLostConnection(process, turn.from, to - RECORDING_LAG);
-  const connectedAt = cutOffAt === undefined ? from : evidence.exchanges(process, cutOffAt, to).find(({ reply }) => reply)?.at;
+  const cutOffAt = run.traffic.disconnectsOf(process, turn.from, to - RECORDING_LAG).at(-1);
+  const connectedAt = cutOffAt === undefined ? from : run.traffic.sentBy(process, cutOffAt, to).find(({ reply }) => reply)?.at;
   const asleepSince = Math.max(from, connectedAt ?? from);
-  const sent = evidence.lockExchanges(process, asleepSince, to - RECORDING_LAG);
+  const sent = run.traffic.lockRequestsOf(process, asleepSince, to - RECORDING_LAG);
   const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
-  if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, evidence)) return undefined;
-  if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, evidence);
-  const before = evidence.lockExchanges(process, turn.from, to - RECORDING_LAG).slice(-2);
+  if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, run)) return undefined;
+  if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, run);
+  const before = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
   // The lock may have become free while a fault was still on.
-  const freed = (last ?? evidence.entriesOfKey(key, turn.from, from).findLast(({ owner }) => owner !== process))?.ended;
+  const freed = (last ?? run.entries.ofKey(key, turn.from, from).findLast(({ owner }) => owner !== process))?.ended;
   const undoing = before.find(({ changes }) => !place && changes.some(({ what }) => what === 'deleted'));
   return {
     name: 'liveness:lost-wake-up',
@@ -139,9 +142,9 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
     key,
     text: `${place ? `${asker} was first in the queue` : 'The lock was free'} for ${span(from, to)} without a fault, and ${place ? '' : `${asker} `}did not take the lock.`,
     advice: adviceOnSleep({
-      isSilentSinceCut: cutOffAt !== undefined && evidence.lockExchanges(process, cutOffAt, to - RECORDING_LAG).length === 0,
+      isSilentSinceCut: cutOffAt !== undefined && run.traffic.lockRequestsOf(process, cutOffAt, to - RECORDING_LAG).length === 0,
       hasUndone: undoing !== undefined,
-      listens: cutOffAt === undefined && evidence.exchanges(process, turn.from, to).some(({ listens }) => listens),
+      listens: cutOffAt === undefined && run.traffic.sentBy(process, turn.from, to).some(({ listens }) => listens),
     }),
     proof: [
       ...askLine(turn),
@@ -152,14 +155,14 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, evidence: Evid
   };
 };
 
-export function* wakeUp(evidence: Evidence, stalls: readonly Stall[]): Generator<Accusation | undefined> {
-  if (stalls.length === 0 || !evidence.isMutex) return;
-  const handovers = handoversIn(evidence);
+export function* wakeUp(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
+  if (stalls.length === 0 || !hasOneHolder(run.contract)) return;
+  const handovers = handoversIn(run);
   for (const stall of stalls) {
-    const opening = openingOf(stall, evidence);
+    const opening = openingOf(stall, run);
     if (!opening) continue;
     const [{ process }] = stall.turns;
-    const bound = boundOf(stall, opening, handovers, evidence) + evidence.paused(process, opening.from, stall.to);
-    yield neverGranted(stall, opening, bound, evidence) ?? lostWakeUp(stall, opening, bound, evidence);
+    const bound = boundOf(stall, opening, handovers, run) + run.pauses.withTap(process, opening.from, stall.to);
+    yield neverGranted(stall, opening, bound, run) ?? lostWakeUp(stall, opening, bound, run);
   }
 }

@@ -32,9 +32,7 @@ const describeReplication = (primary: string, successor: string, holder: Holder,
       effectsOf(kind).cutsReplication && nodes.includes(primary) && nodes.includes(successor) && provedAt <= granted && healAt > granted,
   );
   if (cut) return [`Replication was cut ${at(cut.injectAt)}, so the key never reached ${successor}.`];
-  const observation = facts.observations.findLast(
-    (look) => look.key === holder.grant.key && look.from >= granted && look.at <= until && look.nodes[successor] === null,
-  );
+  const observation = facts.run.snapshots.within(holder.grant.key, granted, until).findLast((look) => look.nodes[successor] === null);
   return observation ? [`${successor} did not have the key ${at(observation.at)}.`] : [];
 };
 

@@ -6,13 +6,13 @@ import { list } from '../../model/phrases.ts';
 import { type Holder, holderOf } from '../cause/holder.ts';
 import { type KeyLoss, keyLossOf } from '../cause/key-loss.ts';
 import type { Removal } from '../cause/removals.ts';
-import type { Loss } from '../checkers/hold-findings.ts';
+import type { UnmetLoss } from '../checkers/hold-findings.ts';
 import { describeKeyLeftBehind } from './failover.ts';
 import { describeDetention, describeGrant } from './holder.ts';
 import type { Narrator } from './narrator.ts';
 
 /** Explains a lock that was lost without an overlap. */
-export const describeLostLock = ({ hold, grant, leaseEnd, at, without, promoted }: Loss, narrator: Narrator): string[] => {
+export const describeLostLock = ({ hold, grant, leaseEnd, at, without, promoted }: UnmetLoss, narrator: Narrator): string[] => {
   const holder = holderOf(hold, grant, leaseEnd, narrator.facts);
   const [primary] = without;
   const losses = without.filter((node) => holder.nodes.has(node)).map((node) => keyLossOf(node, holder, at, narrator.facts));

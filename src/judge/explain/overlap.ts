@@ -1,6 +1,8 @@
 /** Puts the cause of an overlap into words: how each holder got the lock, and why the second one could. */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import { lastRenewalOf } from '../../history/held-key.ts';
+import { lapseOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -154,7 +156,7 @@ const describeServerFreeze = ({ earlier, serverFreeze }: CauseOfKind<'overrun'>,
 const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): string[] => {
   const { earlier, later, holderPause } = cause;
   // The end of a lease is already known from the grant.
-  const removals = removalsOf(earlier.hold, later.grant.okAt, narrator.facts.evidence).filter(
+  const removals = removalsOf(earlier.hold, later.grant.okAt, narrator.facts.run).filter(
     ({ what }) => what !== 'expired' || !Number.isFinite(earlier.leaseEnd),
   );
   const ends = describeRemovals(removals, earlier.grant.contender, narrator);
@@ -177,21 +179,21 @@ const describeLongHold = (
   narrator: Narrator,
 ): string => {
   const { facts, time } = narrator;
-  const { contender, firstLeaseEnd, start, extensions } = grant;
+  const { contender, firstLeaseEnd, start } = grant;
   const { hiddenLease, evidence } = facts.run.lock;
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
   const closedAt = reconnection ? undefined : connectionEndOf(grant, later.grant, facts.run);
   if (closedAt !== undefined)
     return `${contender}'s connection ended ${narrator.at(Math.min(closedAt, lostAt))}, and ${contender} stayed inside.`;
-  const lease = hiddenLease ?? firstLeaseEnd - start;
-  const renewal = extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < lostAt);
+  const renewedAt = lastRenewalOf(hold, lostAt, facts.run);
+  const lease = hiddenLease ?? Math.min(firstLeaseEnd, lapseOf(hold, facts.run)) - start;
   // A lease in the value is only known to have ended once it is old enough.
-  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewal?.sentAt ?? start) < nearlyAll(lease))
+  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewedAt ?? start) < nearlyAll(lease))
     return `${contender} stayed inside after its key had gone.`;
-  if (hold.end !== 'exit' || hold.lossReported || facts.faultsAround(contender, start, lostAt).length > 0)
+  if (hold.end !== 'exit' || hold.lossReported || facts.run.faults.disturbing(contender, 'servers', start, lostAt).length > 0)
     return `${contender} stayed inside after its lease had ended.`;
   const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
-  if (renewal) return `Its work took ${work}, and nothing renewed the lease after ${time(renewal.sentAt)}.`;
+  if (renewedAt !== undefined) return `Its work took ${work}, and nothing renewed the lease after ${time(renewedAt)}.`;
   const leaseInWords = hiddenLease === undefined ? 'Its lease is' : `${contender} had asked for a lease of`;
   return `${leaseInWords} ${duration(millis(lease))}, the work took ${work}, and nothing renewed it.`;
 };
@@ -209,7 +211,7 @@ const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithou
       return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(overlap, narrator);
     case 'late-entry':
       return [
-        narrator.facts.faultsAround(contender, attemptedAt(overlap.earlier), enterAt).length > 0
+        narrator.facts.run.faults.disturbing(contender, 'servers', attemptedAt(overlap.earlier), enterAt).length > 0
           ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
           : `${contender} got the lock, and began its work after the lease had ended.`,
         `By then ${overlap.later.contender} rightly had the lock.`,
@@ -247,7 +249,7 @@ const describeMissingKey = (
   narrator: Narrator,
 ): string[] => {
   const { facts } = narrator;
-  const removals = removalsOf(inside.contender === contender ? inside : entering, to, facts.evidence);
+  const removals = removalsOf(inside.contender === contender ? inside : entering, to, facts.run);
   if (removals.length > 0) return describeRemovals(removals, contender, narrator);
   const change = facts.changeOfServers(from, to);
   return change && mayLoseGrants(change, facts.run)

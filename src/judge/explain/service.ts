@@ -1,6 +1,9 @@
 /** Explains a run of a service, and says what its witness proves. */
 
+import { leaseOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/holds.ts';
+import { lossOf } from '../../history/loss.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Begin } from '../../model/event.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -10,26 +13,25 @@ import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
 
 /** What became of the hold's key before `moment`, if the server reported that. */
-const lossOf = (hold: Hold, moment: Nanos, narrator: Narrator): string | undefined => {
-  const lease = narrator.facts.run.leases.of(hold);
-  if (!lease) return undefined;
-  const { removal, end, copy } = lease;
-  if (removal?.by !== undefined && removal.at <= moment)
-    return `${removal.by === copy ? 'its own copy' : removal.by} removed the key ${narrator.at(removal.at)}`;
-  if (removal && removal.at + LEASE_DATING_ERROR < end && removal.at <= moment)
-    return `the server dropped the key ${narrator.at(removal.at)}`;
+const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | undefined => {
+  const { run } = narrator.facts;
+  const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
+  const by = entry?.ended?.by;
+  if (how === 'removed' && at <= moment)
+    return `${by === undefined ? 'the server dropped' : `${by === entry?.owner ? 'its own copy' : by} removed`} the key ${narrator.at(at)}`;
+  const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, how === 'lapsed' || how === 'expired' ? at : NEVER);
   return end - LEASE_DATING_ERROR <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
 };
 
 export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
-  const { begin, leases } = narrator.facts.run;
-  const grantedAt = (hold: Hold): Nanos => leases.of(hold)?.grantedAt ?? hold.enterAt;
+  const { run } = narrator.facts;
+  const grantedAt = (hold: Hold): Nanos => leaseOf(hold, run)?.grantedAt ?? hold.enterAt;
   const [earlier, later] = grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
   const isLate = earlier.enterAt - grantedAt(earlier) > LEASE_DATING_ERROR;
-  const loss = lossOf(earlier, later.enterAt, narrator);
+  const loss = describeLoss(earlier, later.enterAt, narrator);
   const start = `${earlier.contender} got ${earlier.key} ${narrator.at(isLate ? grantedAt(earlier) : earlier.enterAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faults = faultsBefore(entering.enterAt, narrator);
-  if (begin.witness === 'log')
+  if (run.begin.witness === 'log')
     return [
       start,
       faults,

@@ -18,7 +18,7 @@ const downAt = (moment: Nanos, facts: Facts): string[] =>
 /** Why a holder that was not paused had lost its lock by `until`. */
 export const describeUnseenOverrun = ({ contender, okAt }: Grant, until: Nanos, facts: Facts): string => {
   const { session } = facts.run.begin;
-  const fault = facts.faultsAround(contender, okAt, until).at(-1);
+  const fault = facts.run.faults.disturbing(contender, 'servers', okAt, until).at(-1);
   if (session === undefined) return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
   const lease = `The lease of ${contender} ends within ${duration(session)}`;
   if (fault) return `${lease}. It lost the lock after "${fault.words}", and worked on.`;

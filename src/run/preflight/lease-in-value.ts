@@ -1,15 +1,9 @@
 /** Reads a lease from the value of a key, as the old recipe with SETNX and GETSET stores it. */
-import { storedTimes } from '../../history/stored-times.ts';
+import { decodeLock, fieldsOf, isLease } from '../../history/stored-lock.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 import { roundedLease } from './observed-keys.ts';
-
-/** A nearer time is that of the grant, perhaps rounded up. */
-const SHORTEST: Millis = 1_500;
-
-/** A time to live only cleans up if it is so many times as long as the lease in the value. */
-const CLEAN_UP = 1.5;
 
 /** A contender that sends only these never reads the value, so it cannot take the key over. */
 const BLIND_ATTEMPT = /^SET ?NX$/i;
@@ -20,8 +14,8 @@ export const leaseInValue = (
   now: number,
   timeToLive: Millis = Number.POSITIVE_INFINITY,
 ): Pick<LockTraits, 'ownTtl' | 'leaseInValue'> | undefined => {
-  const end = storedTimes(value, now).find(({ ahead }) => ahead >= SHORTEST);
-  if (!end || timeToLive < CLEAN_UP * end.ahead) return undefined;
+  const { end } = decodeLock(fieldsOf(value ?? ''), now);
+  if (!end || !isLease(end, timeToLive)) return undefined;
   // With whole seconds each lease has another length, and only the shortest is certain.
   return { leaseInValue: true, ...(end.isWholeSeconds ? { ownTtl: Math.floor(end.ahead / 1_000) * 1_000 } : roundedLease(end.ahead)) };
 };

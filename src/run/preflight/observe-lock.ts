@@ -20,6 +20,7 @@ import { leaseInValue, mayReadValue } from './lease-in-value.ts';
 import { observeJob, unreadableWorkLog } from './observe-job.ts';
 import { actsAsService } from './observe-service.ts';
 import {
+  contentIn,
   expires,
   hasExpired,
   isRenewed,
@@ -170,7 +171,7 @@ const inspectInnerRelease = async (
   return released && { ...reported, ...released, sameValue: false, fenced: false };
 };
 
-const changedKeys = (before: Keys, now: Keys): string[] => [...now.keys()].filter((key) => valueIn(before, key) !== valueIn(now, key));
+const changedKeys = (before: Keys, now: Keys): string[] => [...now.keys()].filter((key) => contentIn(before, key) !== contentIn(now, key));
 
 /** On a busy machine, a short lease may end before its key is seen. */
 const MOST_HOLDS = 3;
@@ -249,7 +250,8 @@ const inspectSecondHold = async (
   const value = valueIn(heldAgain, key);
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
-  const inValue = can(on, 'redis') && hasOneHolder(contract) ? leaseInValue(value, bed.wall, timeLeft(heldAgain, key)) : undefined;
+  const inValue =
+    can(on, 'redis') && hasOneHolder(contract) ? leaseInValue(contentIn(heldAgain, key), bed.wall, timeLeft(heldAgain, key)) : undefined;
   const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
   // No run will observe a lease in the value, or that of a key with several holders, so its renewal must show here.
   const isHidden = !session && (inValue !== undefined || !hasOneHolder(contract));

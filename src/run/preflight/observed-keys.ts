@@ -15,6 +15,9 @@ const KEY_INTERVAL: Millis = 20;
 
 export const valueIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.value;
 
+/** Everything that the key stores, including the times that a renewal changes. */
+export const contentIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.content ?? valueIn(keys, key);
+
 export const timeLeft = (keys: Keys, key: string): Millis => {
   const { pttl = FOR_EVER } = keys.get(key)?.[0] ?? {};
   return pttl === FOR_EVER ? Number.POSITIVE_INFINITY : pttl;
@@ -99,7 +102,7 @@ const firstKeys = async (
 
 /** Waits until one or more of these keys are gone, or have a new value. */
 export const releasedKeys = (bed: PreflightBed, held: Keys, keys: readonly string[]): Promise<readonly string[]> =>
-  firstKeys(bed, keys, (now, key) => valueIn(now, key) !== valueIn(held, key));
+  firstKeys(bed, keys, (now, key) => contentIn(now, key) !== contentIn(held, key));
 
 export const removedKeys = (bed: PreflightBed, keys: readonly string[]): Promise<readonly string[]> =>
   firstKeys(bed, keys, (now, key) => !now.has(key));
@@ -151,7 +154,7 @@ export const isRenewed = async (
   for (let before = await bed.servers.keys(); bed.now < end; ) {
     await bed.rest(Math.min(RENEWAL_INTERVAL, ownTtl / 20), 'its holder to renew its lease');
     const now = await bed.servers.keys();
-    if (leaseInValue && valueIn(now, key) !== valueIn(before, key)) return now.has(key);
+    if (leaseInValue && contentIn(now, key) !== contentIn(before, key)) return now.has(key);
     if (timeLeft(now, key) > timeLeft(before, key)) return Number.isFinite(timeLeft(now, key));
     before = now;
   }

@@ -4,7 +4,9 @@
  * - The exit gate stops the holder's processes, as slow work would. They go on in time to finish within their leases.
  * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter` and `exit`. No history has these lines.
  */
-import { KeyLeases } from '../../history/key-leases.ts';
+
+import { expiryOf } from '../../history/entries.ts';
+import { RunState } from '../../history/run-state.ts';
 import { namesKey } from '../../model/conversation.ts';
 import { pause, until, within } from '../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../model/event.ts';
@@ -42,7 +44,8 @@ export interface SteeringOptions {
 
 export class Steering implements Disposable {
   readonly #options: SteeringOptions;
-  readonly #leases: KeyLeases;
+  readonly #run: RunState;
+  #lines = 0;
   readonly #unread: HistoryEvent[] = [];
   /** The history as the nemesis sees it. */
   readonly watch = new Watch(() => this.#unread.splice(0));
@@ -63,7 +66,7 @@ export class Steering implements Disposable {
   constructor(options: SteeringOptions) {
     this.#options = options;
     this.key = options.service.busiestKey ?? '';
-    this.#leases = new KeyLeases(options.begin);
+    this.#run = new RunState(options.begin);
     options.history.watch.onEvent((event) => this.#see(event));
   }
 
@@ -131,7 +134,7 @@ export class Steering implements Disposable {
   }
 
   #see(event: HistoryEvent): void {
-    this.#leases.observe(event, 0);
+    this.#run.observe(event, ++this.#lines);
     if (this.#options.withholdsGrants) this.#followWithheldGrants(event);
     if (event.type === 'enter') {
       if (event.key === this.key) void this.#entered(event);
@@ -229,8 +232,9 @@ export class Steering implements Disposable {
     if (begin.session !== undefined) return SESSION_SHARE * begin.session;
     const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
     const now = history.clock.now();
-    const leases = witness.holds.of(copy).flatMap(({ key }) => this.#leases.latest(copy, key) ?? []);
-    const left = Math.min(lease, ...leases.filter(({ removal, end }) => !removal && end > now).map(({ end }) => millis(end - now)));
+    const keys = witness.holds.of(copy).map(({ key }) => key);
+    const ends = this.#run.entries.open.filter(({ owner, key }) => owner === copy && keys.includes(key)).map(expiryOf);
+    const left = Math.min(lease, ...ends.filter((end) => end > now).map((end) => millis(end - now)));
     // A holder that renews needs only the time for that.
     return Number.isFinite(lease) ? left - SPARE_LEASE * lease - (begin.renewed ? SPARE_LEASE * lease : usualHold) : left;
   }

@@ -1,7 +1,9 @@
 /** Tracks the owner of each key value, and when that owner was done with it by a release or a refused attempt. */
 
-import type { Grant, LostLock } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/holds.ts';
+import { earlyLossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import type { EventOf, Outcome, Stamp } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { list } from '../../../model/phrases.ts';
@@ -19,14 +21,14 @@ interface OwnershipEvent extends Stamp {
 interface Owner {
   readonly contender: string;
   readonly life: string;
-  readonly token: string;
+  readonly grant: Grant;
   readonly acquiringSince: Nanos;
   /** When it released the key or was refused. Undefined during its hold, its release and its next attempt. */
   doneAt: Nanos | undefined;
   /** The start of a release with an unknown outcome. */
   unconfirmedReleaseAt: Nanos | undefined;
-  /** When it released or lost the key. From then on, no value of the key is its own. */
-  lostAt: Nanos | undefined;
+  /** When it released the key. */
+  releasedAt: Nanos | undefined;
 }
 
 /** An attempt in progress. `since` includes earlier tries of a lock that retries internally. */
@@ -91,11 +93,11 @@ export class KeyOwners {
     const owner: Owner = {
       contender,
       life,
-      token,
+      grant,
       acquiringSince: this.#attempts.get(life)?.since ?? invokedAt,
       doneAt: undefined,
       unconfirmedReleaseAt: undefined,
-      lostAt: undefined,
+      releasedAt: undefined,
     };
     const owned = this.#ownersByLife.get(life) ?? new Map<string, Owner>();
     this.#ownersByLife.set(life, owned);
@@ -122,7 +124,7 @@ export class KeyOwners {
   /** The owner that this release is about; undefined for a late release of an earlier grant. */
   #releasingOwner(event: OwnershipEvent): Owner | undefined {
     const owner = this.#ownerOf(event);
-    return event.token === undefined || event.token === owner?.token ? owner : undefined;
+    return event.token === undefined || event.token === owner?.grant.token ? owner : undefined;
   }
 
   releasing(event: EventOf<'invoke'>): void {
@@ -137,12 +139,7 @@ export class KeyOwners {
     if (!owner) return;
     owner.doneAt = event.at;
     owner.unconfirmedReleaseAt = event.type === 'info' ? (answered?.event.at ?? event.at) : undefined;
-    if (event.type === 'ok') owner.lostAt ??= event.at;
-  }
-
-  lost({ grant, at }: LostLock): void {
-    const owner = this.#ownersByLife.get(holderIncarnation(grant))?.get(grant.key);
-    if (owner?.token === grant.token) owner.lostAt ??= at;
+    if (event.type === 'ok') owner.releasedAt ??= event.at;
   }
 
   /** An attempt got its outcome. A refusal also ends an earlier ownership of the key, except during a hold. */
@@ -225,7 +222,8 @@ export class KeyOwners {
     const isBeingAcquired = [...this.#attempts.values()].some((attempt) => attempt.key === key && attempt.since <= setAt);
     const mayBeRenamed = [...this.#ownersByLife.values()].some((owners) => {
       const owner = owners.get(key);
-      return owner !== undefined && (owner.lostAt ?? Number.POSITIVE_INFINITY) > from;
+      const hold = owner?.grant.hold;
+      return owner !== undefined && Math.min(owner.releasedAt ?? NEVER, (hold && earlyLossOf(hold, this.#run)?.at) ?? NEVER) > from;
     });
     return !isBeingAcquired && !mayBeRenamed;
   }

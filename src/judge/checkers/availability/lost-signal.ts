@@ -1,6 +1,7 @@
 /** Measures how long a holder that had lost its lock went on before it was told. A threshold may limit that time. */
 
 import { type Hold, type Holds, possibleLeaseEnd } from '../../../history/holds.ts';
+import { earlyLossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -20,7 +21,7 @@ export class LostSignal implements Checker {
   readonly #takenAt = new Map<Hold, Nanos>();
   /** When an extension of an open hold was refused. A later success deletes the entry. */
   readonly #toldAt = new Map<Hold, Nanos>();
-  readonly #holds: Holds;
+  readonly #run: RunState;
   readonly #findings = new FirstFindings();
   #told = 0;
   #never = 0;
@@ -31,27 +32,27 @@ export class LostSignal implements Checker {
   /** Otherwise a second grant takes nothing from the first. */
   readonly #hasOneHolder: boolean;
 
-  constructor({ holds, contract }: RunState) {
-    this.#hasOneHolder = hasOneHolder(contract);
-    this.#holds = holds;
+  constructor(run: RunState) {
+    this.#hasOneHolder = hasOneHolder(run.contract);
+    this.#run = run;
   }
 
   readonly on: Handlers = {
     closed: (hold) => this.#closed(hold),
     granted: (grant) => {
       if (!this.#hasOneHolder) return;
-      for (const hold of this.#holds.open(grant.key)) {
+      for (const hold of this.#run.holds.open(grant.key)) {
         const takenAfter = hold.grant !== undefined && grant.invokeLine > hold.grant.okLine;
         if (takenAfter && !this.#takenAt.has(hold)) this.#takenAt.set(hold, grant.okAt);
       }
     },
     'fail extend': (event) => {
-      const hold = holdOf(event, this.#holds);
+      const hold = holdOf(event, this.#run.holds);
       if (hold && !this.#toldAt.has(hold)) this.#toldAt.set(hold, event.at);
     },
     // A successful extension revokes an earlier signal, unless the lock had already been granted to another contender.
     'ok extend': (event) => {
-      const hold = this.#toldAt.size > 0 ? holdOf(event, this.#holds) : undefined;
+      const hold = this.#toldAt.size > 0 ? holdOf(event, this.#run.holds) : undefined;
       if (hold && (this.#toldAt.get(hold) ?? 0) < (this.#takenAt.get(hold) ?? Number.POSITIVE_INFINITY)) this.#toldAt.delete(hold);
     },
   };
@@ -63,7 +64,10 @@ export class LostSignal implements Checker {
     this.#toldAt.delete(hold);
     if (!hold.grant) return;
     const until = hold.lossReported ? hold.endAt : hold.certainAt;
-    const lostAt = Math.min(possibleLeaseEnd(hold.grant, until), ...[takenAt, hold.grant.lostAt].filter((at) => at !== undefined));
+    const lostAt = Math.min(
+      possibleLeaseEnd(hold.grant, until),
+      ...[takenAt, earlyLossOf(hold, this.#run)?.at].filter((at) => at !== undefined),
+    );
     if (hold.lossReported && lostAt >= until) this.#toldEarly(hold, lostAt);
     if (lostAt >= until) return;
     if (toldAt === undefined) this.#neverTold(hold, lostAt);

@@ -57,7 +57,6 @@ export class Residue implements Checker {
       this.#takeBack(grant);
       this.#primary = grantingNodes(grant);
     },
-    lost: (lock) => this.#keyOwners.lost(lock),
     milestone: ({ what, node }) => {
       if (what === 'promoted' && node !== undefined) this.#primary = [node];
     },

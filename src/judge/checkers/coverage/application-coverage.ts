@@ -61,8 +61,6 @@ export class ApplicationCoverage implements CoverageRule {
   readonly #interval: Nanos;
   /** The hold that the story detained last. The run is about it. */
   #subject: Hold | undefined;
-  /** Holds that ended without an answer of the test, or without a line in the log. */
-  readonly #abandoned = new Set<number>();
   readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
 
   constructor(run: RunState) {
@@ -73,9 +71,6 @@ export class ApplicationCoverage implements CoverageRule {
   readonly on: Handlers = {
     kept: ({ op }) => {
       this.#subject = this.#run.holds.all.findLast((hold) => hold.op === op);
-    },
-    exit: ({ op, left }) => {
-      if (left) this.#abandoned.add(op);
     },
     reply: ({ by, at, error }) => {
       if (!error) this.#replies.push({ copy: by, at });
@@ -176,8 +171,8 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /** A leader that stays is abandoned at the end of the run. One that steps down logs its exit. */
-  #endOf({ end, op }: Hold): 'died' | 'left' | 'finished' {
+  #endOf({ end, abandoned }: Hold): 'died' | 'left' | 'finished' {
     if (end === 'death') return 'died';
-    return this.#abandoned.has(op) === (this.#run.begin.application?.leads === true) ? 'finished' : 'left';
+    return (abandoned !== undefined) === (this.#run.begin.application?.leads === true) ? 'finished' : 'left';
   }
 }

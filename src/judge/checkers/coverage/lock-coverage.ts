@@ -5,7 +5,9 @@
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Grant, Hold, InvokedOperation } from '../../../history/holds.ts';
+import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
@@ -19,7 +21,7 @@ import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutco
 import { FaultOnLock } from './fault-on-lock.ts';
 import { OutlivedLeases } from './outlived-leases.ts';
 import { SharedReads } from './shared-reads.ts';
-import { UnmetLosses } from './unmet-losses.ts';
+import { unmetLossesOfGrants } from './unmet-losses.ts';
 import { UnreadyServers } from './unready-servers.ts';
 
 export class LockCoverage implements CoverageRule {
@@ -34,7 +36,6 @@ export class LockCoverage implements CoverageRule {
   readonly #contention: Contention;
   readonly #contractUse: ContractUse;
   readonly #sharedReads = new SharedReads();
-  readonly #unmetLosses: UnmetLosses;
   readonly #outlivedLeases: OutlivedLeases;
   readonly #unreadyServers = new UnreadyServers();
   /** Steps before which the lock refused every acquire, so that their faults could hit no live lock. */
@@ -46,7 +47,6 @@ export class LockCoverage implements CoverageRule {
     this.#run = run;
     this.#contention = new Contention(run);
     this.#contractUse = new ContractUse(run);
-    this.#unmetLosses = new UnmetLosses(run);
     this.#outlivedLeases = new OutlivedLeases(run);
   }
 
@@ -54,10 +54,8 @@ export class LockCoverage implements CoverageRule {
     closed: (hold, line) => {
       this.#contention.closed(hold);
       for (const fault of this.#open) fault.left(hold);
-      this.#unmetLosses.closed(hold);
       this.#outlivedLeases.closed(hold, line);
     },
-    lost: (lock, line) => this.#unmetLosses.lost(lock, line),
     opened: (hold) => this.#opened(hold),
     granted: (grant) => this.#granted(grant),
     'invoke acquire': ({ writer, at }) => {
@@ -134,7 +132,7 @@ export class LockCoverage implements CoverageRule {
     const span = faults.of(event.step);
     if (!span || event.phase !== 'inject' || !mustMeet(begin.coverage, event.step)) return;
     const fault = new FaultOnLock(span, servers);
-    for (const grant of this.#live.values()) if (isLive(grant, event.at)) fault.checkGrant(grant);
+    for (const grant of this.#live.values()) if (isLive(grant, event.at, this.#run)) fault.checkGrant(grant);
     const unfinished = holds.unfinished();
     for (const hold of unfinished.holds) fault.checkHold(hold);
     for (const { event: request } of unfinished.operations) fault.checkUse(request.writer, request.at);
@@ -177,7 +175,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    const losses = [...this.#unmetLosses.findings(before), ...this.#outlivedLeases.findings(before)];
+    const losses = [...unmetLossesOfGrants(this.#run, before), ...this.#outlivedLeases.findings(before)];
     const uncontended = this.#whyUncontended();
     // A lock that lets nobody in cannot get through its story.
     const isAvailable = !hasFailed(before, 'liveness');
@@ -211,5 +209,5 @@ const unreadyInWords = (fault: string, holder: string): string =>
   `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;
 
 /** A holder relies on its running lease even after a fault has removed its key. */
-const isLive = ({ releasedAt, keySeenAt, keyGoneAt, leaseEnd }: Grant, at: Nanos): boolean =>
-  releasedAt === undefined && (keySeenAt === undefined || keyGoneAt === undefined) && leaseEnd > at;
+const isLive = ({ releasedAt, firstLeaseEnd, leaseEnd, hold }: Grant, at: Nanos, run: RunState): boolean =>
+  releasedAt === undefined && leaseEnd > at && !(firstLeaseEnd === NEVER && hold && (lossOf(hold, run)?.at ?? NEVER) <= at);

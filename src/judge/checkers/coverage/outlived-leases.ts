@@ -3,7 +3,8 @@
  * as long as the work, neither is a pass. If it tests whether a holder leaves in time, the first is none.
  */
 
-import { type Grant, type Hold, type Holds, possibleLeaseEnd } from '../../../history/holds.ts';
+import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
+import { earlyLossOf, lastSeenAlive } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { span } from '../../../model/phrases.ts';
@@ -17,14 +18,15 @@ import { hasCountingOverlap } from '../hold-findings.ts';
 const OBSERVATION_INTERVAL = 1 / 4;
 
 export class OutlivedLeases {
-  readonly #holds: Holds;
+  readonly #run: RunState;
   readonly #isTested: boolean;
   readonly #isLongWork: boolean;
   readonly #tolerance: Nanos;
   readonly #findings = new FirstFindings();
 
-  constructor({ begin: { longWork, ttl = 0, expectation, reference }, holds }: RunState) {
-    this.#holds = holds;
+  constructor(run: RunState) {
+    const { longWork, ttl = 0, expectation, reference } = run.begin;
+    this.#run = run;
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
     this.#isTested = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
@@ -33,13 +35,13 @@ export class OutlivedLeases {
 
   closed(hold: Hold, line: number): void {
     const { grant, certainAt, endAt, leaseEnd } = hold;
-    if (!this.#isTested || !grant || this.#holds.rivalsOf(hold).length > 0) return;
+    if (!this.#isTested || !grant || this.#run.holds.rivalsOf(hold).length > 0) return;
     if (leaseEnd !== undefined) {
       if (leaseEnd < endAt) this.#outlived(hold, line, [leaseEnd, endAt], 'at least ');
       return;
     }
-    const end = lastSeenAlive(grant, certainAt);
-    if (this.#isLongWork && hold.lossReported && grant.lostAt === undefined && end - endAt > this.#tolerance)
+    const end = Math.max(possibleLeaseEnd(grant, certainAt), lastSeenAlive(hold, this.#run));
+    if (this.#isLongWork && hold.lossReported && !earlyLossOf(hold, this.#run) && end - endAt > this.#tolerance)
       this.#stoppedEarly(hold, line);
     if (certainAt - end > this.#tolerance) this.#outlived(hold, line, [end, certainAt]);
   }
@@ -78,8 +80,6 @@ export class OutlivedLeases {
     return hasCountingOverlap(before) ? [] : this.#findings.all;
   }
 }
-
-const lastSeenAlive = (grant: Grant, moment: Nanos): Nanos => Math.max(possibleLeaseEnd(grant, moment), grant.keyLiveAt ?? 0);
 
 const isAvoidableOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'violations' &&

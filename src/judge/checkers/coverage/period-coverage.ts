@@ -1,11 +1,10 @@
 /** Coverage of work that is due once in each period: a second copy asked for work that had begun, and every fault met such work. */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
+import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
 import { plural } from '../../../model/phrases.ts';
-import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import { type Handlers, inOrder } from '../checker.ts';
 import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, type Gap, hasFailed } from './coverage-rule.ts';
@@ -19,8 +18,6 @@ export class PeriodCoverage implements CoverageRule {
   readonly #lateCopies: LateCopies;
   readonly #lostPeriod: LostPeriod;
   readonly #periods: RunPeriods;
-  /** Jobs whose call to the work address ended without an answer. */
-  readonly #abandoned: { readonly copy: string; readonly at: Nanos }[] = [];
   #attempts = 0;
 
   constructor(run: RunState, periods: RunPeriods) {
@@ -30,9 +27,6 @@ export class PeriodCoverage implements CoverageRule {
     this.#lostPeriod = new LostPeriod(run, periods);
     this.on = inOrder(this.#lostPeriod.on, {
       enter: (event) => this.#lateCopies.see(event),
-      exit: ({ left, writer, at }) => {
-        if (left) this.#abandoned.push({ copy: processOf(writer), at });
-      },
       'invoke acquire': () => {
         this.#attempts += 1;
       },
@@ -47,17 +41,10 @@ export class PeriodCoverage implements CoverageRule {
     return this.#run.holds.all.some(({ enterAt }) => enterAt >= from && enterAt < healAt);
   }
 
-  /** The call of a killed copy may end before its `death` is recorded. */
-  #hasKilledWork({ targets, injectAt, provedAt }: FaultSpan): boolean {
-    return (
-      this.#run.holds.all.some(({ end }) => end === 'death') ||
-      this.#abandoned.some(({ copy, at }) => targets.includes(copy) && at > injectAt && at <= provedAt)
-    );
-  }
-
   outcomeOf(fault: FaultSpan): FaultOutcome {
     if (!this.#hasMetWork(fault)) return { met: false, gap: `"${fault.words}" came in a period without work.` };
-    const hasMissed = effectsOf(fault.kind).killsContender && !this.#hasKilledWork(fault);
+    const wasKilled = ({ end, abandoned }: Hold): boolean => end === 'death' || abandoned === 'killed';
+    const hasMissed = effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
     return { met: true, gap: hasMissed ? `"${fault.words}" met nobody at work: is the work too short?` : undefined };
   }
 

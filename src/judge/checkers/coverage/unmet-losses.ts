@@ -1,65 +1,89 @@
-/** Finds holders that lost their lock during its lease without an overlap: others could have entered, and only luck kept them out. */
+/** Finds holders that lost their lock and worked on without an overlap: others could have entered, and only luck kept them out. */
 
-import type { Hold, Holds, LostLock } from '../../../history/holds.ts';
+import { leaseOf } from '../../../history/held-key.ts';
+import { type Hold, leaseEndAt } from '../../../history/holds.ts';
+import type { Loss } from '../../../history/loss.ts';
+import { earlyLossOf, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { hasOneHolder } from '../../../model/contract.ts';
 import type { Expectation } from '../../../model/expectation.ts';
+import { processOf } from '../../../model/life.ts';
 import { list, span } from '../../../model/phrases.ts';
-import { REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
+import { LEASE_DATING_ERROR, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
-import { FirstFindings } from '../first-findings.ts';
-import { isOverlap, type Loss, type LossFinding } from '../hold-findings.ts';
+import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-findings.ts';
+import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
+import { allowsOverrun } from './outlived-leases.ts';
 
-export class UnmetLosses {
-  readonly #holds: Holds;
-  /** The run allows overlaps, and so also lost locks. */
-  readonly #isAllowed: boolean;
-  /** Losses of open holds that had no overlap by then. */
-  readonly #open = new Map<Hold, Loss>();
-  readonly #findings = new FirstFindings<LossFinding>();
+const MOST_FINDINGS = 100;
 
-  constructor({ begin, holds }: RunState) {
-    this.#holds = holds;
-    this.#isAllowed = allowsOverlaps(begin.expectation);
+const findingsOf = (check: string, results: readonly CheckResult[]): readonly Finding[] =>
+  results.flatMap(({ name, findings }) => (name === check ? findings : []));
+
+const findingOf = ({ key, contender, enterLine, certainAt, certainLine }: Hold, { at, line }: Loss, text: string): Finding => ({
+  check: 'coverage',
+  text,
+  key,
+  contenders: [contender],
+  from: at,
+  to: certainAt,
+  lines: [enterLine, line, certainLine],
+  counts: true,
+});
+
+const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
+  const { contender, key, grant, lossReported, endAt, certainAt, certainLine } = hold;
+  const loss = earlyLossOf(hold, run);
+  if (!grant || !loss) return undefined;
+  const hasLeftInTime = lossReported && endAt - loss.at <= REACTION_TIME + RECORDING_LAG;
+  // It may also have left and released the lock before the loss was recorded.
+  if (hasLeftInTime || certainLine < loss.line || certainAt < loss.at) return undefined;
+  const how = loss.promoted
+    ? `${list(loss.without)} had become the primary without its key`
+    : `its key was gone from ${list(loss.without)}`;
+  const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(loss.at, certainAt)}, and only luck kept everybody else out.`;
+  return { ...findingOf(hold, loss, text), loss: { ...loss, hold, grant, leaseEnd: leaseEndAt(grant, loss.at) } };
+};
+
+/** `before`: earlier results. These findings are superfluous if a lost lock caused an overlap, or if nobody could get the lock anyway. */
+export const unmetLossesOfGrants = (run: RunState, before: readonly CheckResult[]): readonly Finding[] => {
+  const overlaps = findingsOf('mutual-exclusion', before);
+  if (allowsOverlaps(run.begin.expectation) || overlaps.some((overlap) => overlap.counts && overlap.class !== 'overrun')) return [];
+  const met = new Set(
+    overlaps.filter(isOverlap).flatMap(({ class: name, overlap }) => (name ? [overlap.inside.enterLine, overlap.entering.enterLine] : [])),
+  );
+  const standstills = findingsOf('liveness', before).filter(({ counts }) => counts);
+  return run.holds.all
+    .flatMap((hold) => (met.has(hold.enterLine) ? [] : (lossOfGrant(hold, run) ?? [])))
+    .filter((finding) => !standstills.some((standstill) => isDuring(finding, standstill)))
+    .slice(0, MOST_FINDINGS);
+};
+
+const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
+  const { contender, key, end, enterAt, certainAt } = hold;
+  // Only an `exit` proves that the program had worked until then.
+  const loss = end === 'exit' && !hold.abandoned ? lossOf(hold, run) : undefined;
+  // Its `exit` may be read after its own release.
+  const isRelease = loss?.how === 'removed' && loss.entry?.ended?.by === processOf(contender);
+  const isShared = loss?.entry !== undefined && !hasOneHolder(run.contract);
+  if (!loss || isRelease || isShared || loss.at + LEASE_DATING_ERROR >= certainAt) return undefined;
+  if (!run.begin.witness) {
+    const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out.`;
+    return findingOf(hold, loss, text);
   }
+  const grantedAt = leaseOf(hold, run)?.grantedAt ?? enterAt;
+  const hasRunOut = loss.how === 'expired' || loss.how === 'lapsed';
+  const text = `${contender} held ${key} for ${span(grantedAt, certainAt)}, and ${hasRunOut ? 'its lease ended' : 'its key was gone'} after ${span(grantedAt, loss.at)}. Only luck kept everybody else out.`;
+  const why = hasRunOut ? pauseBehindOverrun(hold, run) : undefined;
+  return { ...findingOf(hold, loss, text), ...(why !== undefined && { counts: false, why }) };
+};
 
-  lost(lock: LostLock, line: number): void {
-    if (this.#holds.rivalsOf(lock.hold).length === 0) this.#open.set(lock.hold, { ...lock, line, leaseEnd: lock.grant.leaseEnd });
-  }
-
-  closed(hold: Hold): void {
-    const loss = this.#open.get(hold);
-    if (!loss) return;
-    this.#open.delete(hold);
-    const leftInTime = hold.lossReported && hold.endAt - loss.at <= REACTION_TIME + RECORDING_LAG;
-    // It may have left and released the lock before the observation.
-    if (leftInTime || hold.certainLine < loss.line) return;
-    this.#findings.add({
-      check: 'coverage',
-      text: `${sentence(loss)} It was inside for another ${span(loss.at, hold.certainAt)}, and only luck kept everybody else out.`,
-      key: hold.key,
-      contenders: [hold.contender],
-      from: loss.at,
-      to: hold.certainAt,
-      lines: [hold.enterLine, loss.line, hold.certainLine],
-      counts: true,
-      loss,
-    });
-  }
-
-  /** `before`: earlier results. These findings are superfluous if a lost lock caused an overlap, or if nobody could get the lock anyway. */
-  findings(before: readonly CheckResult[]): readonly Finding[] {
-    if (this.#isAllowed) return [];
-    const overlaps = before.flatMap(({ name, findings }) => (name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : []));
-    if (overlaps.some((overlap) => overlap.class !== 'overrun')) return [];
-    const overlapping = new Set(
-      overlaps.filter(isOverlap).flatMap(({ overlap }) => [overlap.inside.enterLine, overlap.entering.enterLine]),
-    );
-    const standstills = before.flatMap(({ name, findings }) => (name === 'liveness' ? findings.filter(({ counts }) => counts) : []));
-    return this.#findings.all.filter(
-      (finding) => !overlapping.has(finding.loss.hold.enterLine) && !standstills.some((standstill) => isDuring(finding, standstill)),
-    );
-  }
-}
+/** For self-driven programs. An overlap that counts makes these findings superfluous, and so does a run that allows one. */
+export const unmetLossesOfWork = (run: RunState, before: readonly CheckResult[]): readonly Finding[] => {
+  const { expectation } = run.begin;
+  if (hasCountingOverlap(before) || allowsOverlaps(expectation) || allowsOverrun(expectation)) return [];
+  return run.holds.all.flatMap((hold) => lossOfWork(hold, run) ?? []).slice(0, MOST_FINDINGS);
+};
 
 /** Whether the standstill lasted for most of the time in which somebody could have met the holder. */
 const isDuring = (loss: Finding, standstill: Finding): boolean => {
@@ -68,13 +92,8 @@ const isDuring = (loss: Finding, standstill: Finding): boolean => {
 };
 
 /** Whether the run allows overlaps without requiring one. */
-export const allowsOverlaps = (expectation: Expectation): boolean =>
+const allowsOverlaps = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||
   (expectation.kind === 'violations' &&
     expectation.required.length === 0 &&
     expectation.allowed.some((violation) => violation.check === 'mutual-exclusion' && violation.class !== 'overrun'));
-
-const sentence = ({ hold: { contender, key }, without, promoted }: LostLock): string =>
-  `${contender} lost ${key} while its lease ran: ${
-    promoted ? `${list(without)} had become the primary without its key` : `its key was gone from ${list(without)}`
-  }.`;

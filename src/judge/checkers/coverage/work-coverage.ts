@@ -4,6 +4,7 @@
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
+import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -17,9 +18,9 @@ import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutco
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
 import { LateGrants } from './late-grants.ts';
-import { LostJobLocks } from './lost-job-locks.ts';
 import { NewWork } from './new-work.ts';
 import { ServiceKeys } from './service-keys.ts';
+import { unmetLossesOfWork } from './unmet-losses.ts';
 
 const LOSSES_SHOWN = 3;
 
@@ -34,7 +35,6 @@ export class WorkCoverage implements CoverageRule {
   readonly #unstarted = new Set<string>();
   readonly #keys = new Set<string>();
   readonly #handovers = new Handovers();
-  readonly #lostLocks: LostJobLocks;
   readonly #serviceKeys: ServiceKeys | undefined;
   readonly #lateGrants: LateGrants | undefined;
   readonly #contractUse: ContractUse;
@@ -46,7 +46,6 @@ export class WorkCoverage implements CoverageRule {
     this.#run = run;
     this.#serviceKeys = run.begin.witness && new ServiceKeys(run);
     this.#contractUse = new ContractUse(run);
-    this.#lostLocks = new LostJobLocks(run);
     this.#lateGrants = run.begin.witness && new LateGrants(run);
     this.on = inOrder(this.#on, this.#lateGrants?.on ?? {});
   }
@@ -58,7 +57,6 @@ export class WorkCoverage implements CoverageRule {
       if (this.#handovers.entered(event)) for (const fault of this.#faults) fault.waitedFor(event.key);
     },
     exit: (event) => this.#handovers.exited(event),
-    observed: (event, line) => this.#lostLocks.observed(event, line),
     request: (event) => this.#serviceKeys?.requested(event),
     reply: (event) => {
       const rival = this.#serviceKeys?.answered(event);
@@ -92,9 +90,8 @@ export class WorkCoverage implements CoverageRule {
   }
 
   #closed(hold: Hold): void {
-    this.#lostLocks.closed(hold);
-    this.#serviceKeys?.closed(hold);
-    for (const fault of this.#faults) fault.closed(hold, this.#run.servers.enough, this.#run.leases.of(hold) !== undefined);
+    for (const fault of this.#faults)
+      fault.closed(hold, this.#run.servers.enough, this.#serviceKeys !== undefined && leaseOf(hold, this.#run) !== undefined);
     if (hold.end !== 'exit') return;
     this.#holds += 1;
     if (this.#newWork.wasTakenDuring(hold)) this.#besideNewWork += 1;
@@ -151,7 +148,7 @@ export class WorkCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    const losses = (this.#serviceKeys ?? this.#lostLocks).findings(before);
+    const losses = unmetLossesOfWork(this.#run, before);
     const what = this.#run.begin.lockPer === 'key' ? 'holds that another copy waited for' : 'holds while another copy took new work';
     return {
       measured: { what, value: `${Math.min(this.#contention, this.#holds)} of ${this.#holds}` },

@@ -3,11 +3,13 @@
  * program began to acquire it, the program had that lease and entered too late. Otherwise it never had the lock.
  * Where the tap watched the key, the servers show such a lease directly.
  */
+
+import { leaseOf } from '../../../history/held-key.ts';
 import { type Grant, type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
-import { processOf } from '../../../model/life.ts';
+import { lossOf } from '../../../history/loss.ts';
+import type { RunState } from '../../../history/run-state.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { CLOCK_ERROR } from '../../../model/tolerances.ts';
-import { LapsedGrants } from './lapsed-grants.ts';
 
 interface KeyPeriods {
   last: Grant;
@@ -20,11 +22,11 @@ export class FreePeriods {
   readonly #lease: Nanos | undefined;
   readonly #keys = new Map<string, KeyPeriods>();
 
-  readonly lapsedGrants: LapsedGrants;
+  readonly #run: RunState;
 
-  constructor(lease: Nanos | undefined, grantsNeeded: number) {
-    this.lapsedGrants = new LapsedGrants(grantsNeeded);
-    this.#lease = lease;
+  constructor(run: RunState) {
+    this.#run = run;
+    this.#lease = run.lock.lease;
   }
 
   granted(grant: Grant): void {
@@ -37,11 +39,21 @@ export class FreePeriods {
   }
 
   /** The earliest start of a lease that expired before this program entered; undefined if it cannot have had one. */
-  leaseBefore({ contender, key, keylessSince, enterAt }: Hold): Nanos | undefined {
+  leaseBefore(hold: Hold): Nanos | undefined {
+    const { key, keylessSince, enterAt } = hold;
     if (keylessSince === undefined) return undefined;
-    const seen = this.lapsedGrants.grantedAt(processOf(contender), key, keylessSince);
+    const seen = this.#expiredGrantOf(hold);
     if (seen !== undefined || !this.#lease || enterAt - keylessSince < this.#lease) return seen;
     return this.#freeFor(this.#lease, key, keylessSince, enterAt);
+  }
+
+  /** When a watch saw the grant of this hold, if that has expired. A place in a queue is a grant only once it is the first. */
+  #expiredGrantOf(hold: Hold): Nanos | undefined {
+    const { how, entry } = lossOf(hold, this.#run) ?? {};
+    if (!entry || (how !== 'expired' && how !== 'lapsed')) return undefined;
+    const wasBehind =
+      entry.created.queued && this.#run.entries.ofKey(entry.key, entry.to).some(({ from, to }) => from < entry.from && to > entry.to);
+    return wasBehind ? undefined : leaseOf(hold, this.#run)?.grantedAt;
   }
 
   /** Whether this holder may have had an earlier lease than the key that was taken for its own. */

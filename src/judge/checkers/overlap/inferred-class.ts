@@ -1,5 +1,6 @@
 /** Classifies overlaps of locks whose grants the history does not show. The class follows from how long faults and pauses held the holders up. */
 import { longestOf } from '../../../history/fault-spans.ts';
+import { lastSightingOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -26,8 +27,10 @@ export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): Ov
 };
 
 /** Whether the earlier lease had run out by itself: it was not seen to be renewed, and no fault of a server can have ended it. */
-const hasRunOut = ({ keyEnd, enterAt, enterLine }: Hold, later: Hold, { lock, faults, begin }: RunState): boolean => {
-  const end = keyEnd ?? (begin.unwatched ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY);
+const hasRunOut = (hold: Hold, later: Hold, { lock, faults, begin }: RunState): boolean => {
+  const { enterAt, enterLine } = hold;
+  const end =
+    lastSightingOf(hold)?.expiry ?? (begin.unwatched ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY);
   return end - LEASE_DATING_ERROR <= later.enterAt && !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0);
 };
 

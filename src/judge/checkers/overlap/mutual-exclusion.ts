@@ -50,7 +50,7 @@ export class MutualExclusion implements Checker {
   constructor(run: RunState) {
     const { expectation } = run.begin;
     this.#run = run;
-    this.#freePeriods = new FreePeriods(run.lock.lease, run.servers.grantsNeeded);
+    this.#freePeriods = new FreePeriods(run);
     this.#overrunExcuses = new OverrunExcuses(run, this.#freePeriods);
     this.#overrunExpected =
       expectation.kind === 'violations' &&
@@ -61,7 +61,6 @@ export class MutualExclusion implements Checker {
     return {
       ...this.#overrunExcuses.on,
       granted: (grant) => this.#freePeriods.granted(grant),
-      change: (change) => this.#freePeriods.lapsedGrants.changed(change),
       clock: ({ at }) => {
         this.#clockMoves.push(at);
       },

@@ -1,13 +1,17 @@
 /** Classifies an overlap by the first class that applies to either holder (docs/verdicts.md lists them in order). */
 
-import { linksOf, longestOf } from '../../../history/fault-spans.ts';
+import { longestOf } from '../../../history/fault-spans.ts';
 import { grantingNodes } from '../../../history/grant.ts';
+import { lastRenewalOf, lastSightingOf } from '../../../history/held-key.ts';
 import { decisionOf, type Grant, type GrantDecision, type Hold, type LeaseExtension, leaseEndWith } from '../../../history/holds.ts';
-import type { Evidence } from '../../../history/lock-model.ts';
+import type { HoldSource } from '../../../history/lock-model.ts';
+import { lapseOf, lastSeenAlive, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { TAP } from '../../../model/conversation.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
+import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, nearlyAll, RECORDING_LAG, renewalInterval } from '../../../model/tolerances.ts';
 import { serverFreezes } from '../hold-ups.ts';
@@ -34,16 +38,22 @@ const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => 
     return earlierHold.keylessSince === undefined && laterHold.keylessSince === undefined ? 'undetermined' : 'split-brain';
   }
   // One of them has no key. It is an intruder, unless it may have had an earlier lease and entered late.
-  if (isOneKey(earlier, later))
+  if (isOneKey(earlierHold, earlier, later, run))
     return [earlierHold, laterHold].some((hold) => freePeriods.mayHaveHadLease(hold)) ? 'undetermined' : 'split-brain';
   const entered = Math.max(earlierHold.enterAt, laterHold.enterAt);
   const possible = earlier.extensions.filter((extension) => mayHaveTakenEffect(extension, earlier, later, run));
-  const lostAt = run.lock.lease === undefined ? endWithoutLease(earlier, later, run) : Number.POSITIVE_INFINITY;
+  const lostAt = Math.min(
+    lapseOf(earlierHold, run),
+    run.lock.lease === undefined ? endWithoutLease(earlierHold, earlier, later, run) : NEVER,
+  );
+  // If both write the same value, the observed key may belong to the other.
+  const aliveAt = earlier.token === later.token ? 0 : lastSeenAlive(earlierHold, run);
   const shortest: LeaseCourse = {
     extensions: possible.filter(({ confirmed }) => confirmed),
+    aliveAt,
     endedAt: Math.min(lostAt, earlier.releaseInvokedAt ?? lostAt),
   };
-  const longest: LeaseCourse = { extensions: possible, endedAt: Math.min(lostAt, earlier.releaseConfirmedAt) };
+  const longest: LeaseCourse = { extensions: possible, aliveAt, endedAt: Math.min(lostAt, earlier.releaseConfirmedAt) };
   // A pause during acquire, or an unconfirmed extension or release, makes the class undetermined only if it would change the class.
   const [firstClass, ...otherClasses] = (['earliest', 'latest'] as const).flatMap((when) => {
     const decided = [earlier, later].map((grant): Decided => [grant, decisionOf(grant, when)]) as [Decided, Decided];
@@ -52,7 +62,7 @@ const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => 
   return firstClass !== undefined && otherClasses.every((other) => other === firstClass) ? firstClass : 'undetermined';
 };
 
-export const CLASSIFIERS: Readonly<Record<Evidence, Classifier>> = {
+export const CLASSIFIERS: Readonly<Record<HoldSource, Classifier>> = {
   grants: classByGrants,
   unseen: classOfUnseen,
   'self-driven': (earlier, later, run) =>
@@ -63,12 +73,12 @@ export const CLASSIFIERS: Readonly<Record<Evidence, Classifier>> = {
  * Whether one observed key was taken for the key of both grants: its value, its servers and its expiry time are the same. Two different keys cannot
  * expire together, since the first one keeps others out until it is gone.
  */
-export const isOneKey = (earlier: Grant, later: Grant): boolean =>
+export const isOneKey = (hold: Hold, earlier: Grant, later: Grant, run: RunState): boolean =>
   earlier.token !== '' &&
   earlier.token === later.token &&
   earlier.until !== undefined &&
-  Math.abs(earlier.until - (later.until ?? Number.POSITIVE_INFINITY)) < CLOCK_ERROR &&
-  (earlier.keyGoneAt ?? Number.POSITIVE_INFINITY) > later.okAt &&
+  Math.abs(earlier.until - (later.until ?? NEVER)) < CLOCK_ERROR &&
+  (lossOf(hold, run)?.at ?? NEVER) > later.okAt &&
   grantingNodes(earlier).some((node) => grantingNodes(later).includes(node));
 
 type Decided = readonly [Grant, GrantDecision];
@@ -76,56 +86,59 @@ type Decided = readonly [Grant, GrantDecision];
 /** A possible course of the earlier lease: the extensions that took effect, and when it ended regardless of them. */
 interface LeaseCourse {
   readonly extensions: readonly LeaseExtension[];
+  /** Its key was seen until then, whatever the lock reported. */
+  readonly aliveAt: Nanos;
   readonly endedAt: Nanos;
 }
 
-const classAsDecided = (decided: readonly [Decided, Decided], { extensions, endedAt }: LeaseCourse, entered: Nanos): OverlapClass => {
+const classAsDecided = (
+  decided: readonly [Decided, Decided],
+  { extensions, aliveAt, endedAt }: LeaseCourse,
+  entered: Nanos,
+): OverlapClass => {
   if (decided.some(([, { at, leaseEnd }]) => leaseEnd <= at)) return 'expired-grant';
-  const [[earlier, { leaseEnd }], [later, { at: laterGrantedAt }]] = decided;
-  // If both write the same value, the observed key may belong to the other.
-  const { keyLiveAt = 0 } = earlier.token === later.token ? {} : earlier;
-  const earlierExpiredAt = Math.max(keyLiveAt, leaseEndWith(extensions, laterGrantedAt, leaseEnd));
+  const [[, { leaseEnd }], [, { at: laterGrantedAt }]] = decided;
+  const earlierExpiredAt = Math.max(aliveAt, leaseEndWith(extensions, laterGrantedAt, leaseEnd));
   if (Math.min(endedAt, earlierExpiredAt) <= laterGrantedAt) return 'overrun';
   return decided.some(([{ thefts }]) => thefts.some((theft) => theft.at < entered)) ? 'chained' : 'split-brain';
 };
 
 /** When a lock without a ttl ended by right, before the later grant. `Infinity` if it did not: then the lock failed. */
-const endWithoutLease = (earlier: Grant, later: Grant, run: RunState): Nanos => {
-  const { hiddenLease = Number.POSITIVE_INFINITY, session } = run.lock;
+const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState): Nanos => {
+  const { hiddenLease = NEVER, session } = run.lock;
   const closedAt = connectionEndOf(earlier, later, run);
   if (closedAt !== undefined) return Math.min(closedAt, later.okAt);
   // If a fault came before the first observation, the grant of a session is the last sight of its key.
-  const isSessionGrant = earlier.keySeenAt === undefined && session !== undefined && grantingNodes(earlier).length > 0;
-  const seenAt = isSessionGrant ? earlier.okAt : earlier.keySeenAt;
-  if (seenAt === undefined) return Number.POSITIVE_INFINITY;
+  const sighting = lastSightingOf(hold);
+  const isSessionGrant = !sighting && session !== undefined && grantingNodes(earlier).length > 0;
+  const seenAt = isSessionGrant ? earlier.okAt : sighting?.at;
+  if (seenAt === undefined) return NEVER;
   // The program counts its lease from its own clock, a moment before the grant is observed.
-  const leasedAt = earlier.extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < later.okAt)?.sentAt ?? earlier.start;
+  const leasedAt = lastRenewalOf(hold, later.okAt, run) ?? earlier.start;
   if (leasedAt + nearlyAll(hiddenLease) <= later.okAt) return Math.min(leasedAt + hiddenLease, later.okAt);
-  if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) return Number.POSITIVE_INFINITY;
+  if (earlier.thefts.length > 0 || mayHaveForgotten(earlier.invokeLine, later.okLine, run)) return NEVER;
+  const isLost = lossOf(hold, run) !== undefined;
   const hasEnded =
-    earlier.isSessionKey || isSessionGrant ? hasSessionEnded(earlier, later, seenAt, run) : hasConnectionEnded(earlier, later, run);
-  return hasEnded ? seenAt : Number.POSITIVE_INFINITY;
+    sighting?.expiry === undefined ? hasSessionEnded(earlier, later, { seenAt, isLost }, run) : isLost && isHolderHit(earlier, later, run);
+  return hasEnded ? seenAt : NEVER;
 };
 
-const isHolderHit = ({ contender, invokeLine }: Grant, later: Grant, { faults, servers }: RunState): boolean =>
-  faults.hit([contender, ...linksOf(contender, servers.nodes)], invokeLine, later.okLine);
+const isHolderHit = ({ contender, invokedAt }: Grant, later: Grant, { faults }: RunState): boolean =>
+  faults.disturbing(contender, 'links', invokedAt, later.okAt).length > 0;
 
 /** When a fault closed a connection of the earlier holder, if its lock may have ended with it. */
 export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Nanos | undefined => {
   if (!run.lock.mayEndWithConnection || earlier.thefts.length > 0 || !isHolderHit(earlier, later, run)) return undefined;
   const until = later.okAt + RECORDING_LAG + run.pauses.longest(TAP, earlier.start, later.okAt + RECORDING_LAG);
-  return run.closedConnections.firstOf(earlier.contender, earlier.start, until);
+  return run.traffic.disconnectsOf(processOf(earlier.contender), earlier.start, until)[0];
 };
 
-const hasConnectionEnded = (earlier: Grant, later: Grant, run: RunState): boolean =>
-  earlier.keyGoneAt !== undefined && isHolderHit(earlier, later, run);
-
-const hasSessionEnded = (earlier: Grant, later: Grant, seenAt: Nanos, run: RunState): boolean => {
+const hasSessionEnded = (earlier: Grant, later: Grant, { seenAt, isLost }: { seenAt: Nanos; isLost: boolean }, run: RunState): boolean => {
   const { session = 0 } = run.lock;
   const isHit = isHolderHit(earlier, later, run);
   // No session ends so early by itself.
   if (!isHit && later.okAt - earlier.start <= leastRemaining(session)) return false;
-  if (earlier.keyGoneAt !== undefined) return true;
+  if (isLost) return true;
   // On a busy machine the next observation may come after the holder has left. Then the later grant shows that a held-up session had ended.
   const isHeldUp = isHit || longestOf(serverFreezes(run), earlier.start, later.okAt) > renewalInterval(session);
   return isHeldUp && seenAt < later.okAt && earlier.token !== later.token;
@@ -153,7 +166,7 @@ const mayHaveTakenEffect = (
   if (confirmed || nodes.length === 0) return true;
   const granted = grantingNodes(later);
   const unlocked = (servers.isReplicatedQuorum && granted.length > 0 ? servers.nodes : granted).filter(
-    (node) => !faults.hit([node], earlier.invokeLine, later.okLine),
+    (node) => !faults.between(earlier.invokeLine, later.okLine).some(({ targets }) => targets.includes(node)),
   );
   const said = new Map(answers.map((answer) => [answer.node, answer.said]));
   const mayHaveApplied = (node: string): boolean => {

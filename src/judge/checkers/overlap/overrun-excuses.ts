@@ -1,9 +1,10 @@
 /** Decides whether an overrun is the test's or the machine's doing, and so proves nothing. docs/verdicts.md lists each excuse with its evidence and its end. */
 
 import type { Hold } from '../../../history/holds.ts';
+import { lapseOf } from '../../../history/loss.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { longestWithin, type TimeSpan } from '../../../history/time-span.ts';
+import { longestWithin, NEVER, type TimeSpan } from '../../../history/time-span.ts';
 import { duration } from '../../../model/phrases.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
 import { ASSUMED_LEASE, leastRemaining, OUTPUT_DELAY, renewalInterval, SAMPLING_DELAY, SHORTEST_GAP } from '../../../model/tolerances.ts';
@@ -69,11 +70,11 @@ export class OverrunExcuses {
 
   /** A fault of the holder that was to be short, and lasted too long to prove anything against its lock. */
   #overlongFault({ contender, grant, keylessSince, enterAt }: Hold, until: Nanos): string | undefined {
-    const { faults, servers, lock } = this.#run;
+    const { faults, lock } = this.#run;
     const { timeout } = lock;
     if (timeout === undefined) return undefined;
     const since = grant?.invokedAt ?? keylessSince ?? enterAt;
-    const during = faults.ofContender(contender, servers.nodes).filter(({ healedAt }) => healedAt >= since);
+    const during = faults.disturbing(contender, 'links', since);
     return during.flatMap((fault) => overlongInWords(fault, timeout, until) ?? [])[0];
   }
 
@@ -83,8 +84,10 @@ export class OverrunExcuses {
     const { lease } = this.#run.lock;
     const lostAt = later.grant?.okAt ?? later.enterAt;
     if (lease === undefined) return { contender, leaseStart: grant?.okAt ?? enterAt, leaseEnd: lostAt, until: certainAt };
-    const leaseEnd = grant ? Math.min(grant.leaseEnd, lostAt) : (this.#freePeriods.leaseBefore(holder) ?? enterAt) + lease;
-    return { contender, leaseStart: leaseEnd - lease, leaseEnd, until: grant ? certainAt : enterAt };
+    const leaseEnd = grant
+      ? Math.min(grant.leaseEnd, lostAt, lapseOf(holder, this.#run))
+      : (this.#freePeriods.leaseBefore(holder) ?? enterAt) + lease;
+    return { contender, leaseStart: Math.max(leaseEnd - lease, grant?.start ?? -NEVER), leaseEnd, until: grant ? certainAt : enterAt };
   }
 
   /** The holder's process was paused for about as long as it was late, or for long enough to miss a renewal. */

@@ -1,7 +1,10 @@
 /** Judges overlaps of a service's holds. Their lines may be late, so times decide whether they overlapped, and the changes of the key decide why. */
 import { longestOf } from '../../../history/fault-spans.ts';
+import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
+import { lapseOf, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
@@ -36,31 +39,31 @@ export const isLongEnough = ({ inside, entering }: HoldPair, { begin: { witness 
 };
 
 /** The one of the two whose lease had ended when both were inside. */
-const overrunOf = (holds: readonly Hold[], { leases }: RunState): Hold | undefined => {
+const overrunOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
   const from = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
-    const lease = leases.of(hold);
-    return (
-      lease !== undefined && lease.end - LEASE_DATING_ERROR <= from && (lease.removal?.at ?? lease.end) + LEASE_DATING_ERROR >= lease.end
-    );
+    const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, lapseOf(hold, run));
+    return end - LEASE_DATING_ERROR <= from && (lossOf(hold, run)?.at ?? end) + LEASE_DATING_ERROR >= end;
   });
 };
 
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
-  const leases = [earlier, later].flatMap((hold) => run.leases.of(hold) ?? []);
-  if (leases.length === 0) return classOfUnseen(earlier, later, run);
+  if (!leaseOf(earlier, run) && !leaseOf(later, run)) return classOfUnseen(earlier, later, run);
   if (overrunOf([earlier, later], run)) return 'overrun';
-  const isStolen = leases.some(({ copy, removal }) => removal?.by !== undefined && removal.by !== copy && removal.at <= later.enterAt);
-  return isStolen ? 'chained' : 'split-brain';
+  const isStolen = (hold: Hold): boolean => {
+    const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
+    return how === 'removed' && (entry?.ended?.by ?? entry?.owner) !== entry?.owner && at <= later.enterAt;
+  };
+  return [earlier, later].some(isStolen) ? 'chained' : 'split-brain';
 };
 
 /** Why a hold's time past the end of its lease is not the service's doing: the test detained its copy, or the machine did not run it. */
 export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefined => {
-  const lease = run.leases.of(hold);
+  const lease = leaseOf(hold, run);
   if (!lease) return undefined;
   const copy = processOf(hold.contender);
   const idle = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
-  const hasMissedRenewal = (lease.isRenewed || run.lock.renews) && idle > renewalInterval(run.lock.lease ?? 0);
+  const hasMissedRenewal = (lease.renewals.length > 0 || run.lock.renews) && idle > renewalInterval(run.lock.lease ?? 0);
   const isEnough = idle > 0 && (idle + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
   return isEnough ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow` : undefined;
 };
@@ -68,7 +71,7 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
 /** Why an overrun does not count; undefined if it counts. A fault that held the holder up is what the scenario tests. */
 export const excuseOfService = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const late = overrunOf([earlier, later], run);
-  const since = late && run.leases.of(late)?.grantedAt;
+  const since = late && leaseOf(late, run)?.grantedAt;
   if (!late || since === undefined) return undefined;
   return longestOf(faultsHoldingUp(processOf(late.contender), run), since, late.certainAt) > 0 ? undefined : pauseBehindOverrun(late, run);
 };

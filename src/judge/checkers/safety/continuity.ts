@@ -1,8 +1,11 @@
 /** Safety: an extension succeeds only if the lease was never interrupted: no other contender held the lock meanwhile, and the key was never gone. */
 
 import { grantingNodes } from '../../../history/grant.ts';
-import type { Grant, Holds } from '../../../history/holds.ts';
+import type { Grant } from '../../../history/holds.ts';
+import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { isEmpty } from '../../../history/snapshots.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
@@ -23,8 +26,6 @@ interface Interruption {
 /** A grant without an `exit` or a release. */
 interface HeldLease {
   readonly grant: Grant;
-  /** Its token was once seen as the key's value. Only then does a missing token mean a lost key. */
-  tokenSeen: boolean;
   interruption: Interruption | undefined;
   /** The line of its program's latest report of a renewal, or of the grant. The next reported renewal began after it. */
   reportLine: number;
@@ -41,7 +42,7 @@ const areApart = (one: Grant, other: Grant): boolean => {
  */
 export class ContinuityCheck implements Checker {
   readonly name = 'continuity';
-  readonly #holds: Holds;
+  readonly #run: RunState;
   readonly #hasTtl: boolean;
   /** Otherwise another holder does not show whose lease had ended. */
   readonly #hasOneHolder: boolean;
@@ -51,8 +52,9 @@ export class ContinuityCheck implements Checker {
   #extensions = 0;
   #bridged = 0;
 
-  constructor({ begin, servers, holds }: RunState) {
-    this.#holds = holds;
+  constructor(run: RunState) {
+    const { begin, servers } = run;
+    this.#run = run;
     this.#hasOneHolder = hasOneHolder(begin.contract);
     this.#hasTtl = begin.ttl !== undefined;
     this.#isReplicatedQuorum = servers.isReplicatedQuorum;
@@ -65,11 +67,10 @@ export class ContinuityCheck implements Checker {
     },
     granted: (grant) => {
       this.#end(holderIncarnation(grant), grant.key);
-      this.#leases.push({ grant, tokenSeen: false, interruption: undefined, reportLine: grant.okLine });
+      this.#leases.push({ grant, interruption: undefined, reportLine: grant.okLine });
     },
     'invoke release': (event) => this.#end(incarnationOf(event), event.key),
     'ok extend': (event, line) => this.#extended(event, line),
-    observed: (event, line) => this.#observed(event, line),
     death: (event) => this.#end(endedIncarnation(event)),
   };
 
@@ -90,18 +91,11 @@ export class ContinuityCheck implements Checker {
     }
   }
 
-  #observed({ key, nodes, from, at }: EventOf<'observed'>, line: number): void {
-    for (const lease of this.#leases) {
-      const { grant } = lease;
-      // An observation that began before the `ok` may have read a node before the key was set there.
-      if (grant.key !== key || grant.token === '' || from < grant.okAt) continue;
-      const keys = Object.values(nodes);
-      const isPresent = keys.some((value) => value !== null && 'value' in value && value.value === grant.token);
-      // Some locks write a new value when they extend their lease.
-      const isGone = keys.every((value) => value === null);
-      if (isPresent) lease.tokenSeen = true;
-      else if (lease.tokenSeen && isGone) lease.interruption ??= { words: 'the key was gone from every node', contenders: [], line, at };
-    }
+  /** A lock may mend the loss of some of its keys. It cannot rightly extend a key that no server has. */
+  #absenceOf({ hold }: Grant): Interruption | undefined {
+    const empty = hold?.snapshots.find(isEmpty);
+    if (!hold || !empty || (lossOf(hold, this.#run)?.at ?? NEVER) > empty.at) return undefined;
+    return { words: 'the key was gone from every node', contenders: [], line: empty.line, at: empty.at };
   }
 
   #extended(event: EventOf<'ok'>, line: number): void {
@@ -109,12 +103,13 @@ export class ContinuityCheck implements Checker {
     const lease = this.#leases.find(({ grant }) => grant.key === key && holderIncarnation(grant) === incarnationOf(event));
     this.#extensions += 1;
     if (!lease) return;
-    const invoked = this.#holds.endedOperation;
+    const invoked = this.#run.holds.endedOperation;
     // A program may be stopped between a true renewal and its report.
     const beganAfter = invoked?.event.reported ? lease.reportLine : (invoked?.line ?? 0);
     if (invoked?.event.reported) lease.reportLine = line;
-    if (!lease.interruption || lease.interruption.line > beganAfter) return;
-    const { grant, interruption } = lease;
+    const { grant } = lease;
+    const [interruption] = [lease.interruption ?? [], this.#absenceOf(grant) ?? []].flat().toSorted((one, other) => one.line - other.line);
+    if (!interruption || interruption.line > beganAfter) return;
     this.#bridged += 1;
     this.#findings.add({
       check: this.name,

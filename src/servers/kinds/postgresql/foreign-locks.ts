@@ -1,5 +1,6 @@
 /** Finds locks that custom locks hold on PostgreSQL: advisory locks, rows locked by a transaction, and rows with the end of a lease. */
 
+import { decodeLock, fieldsOf } from '../../../history/stored-lock.ts';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Row } from './client.ts';
 import { quoted, SESSION } from './schema.ts';
@@ -98,5 +99,7 @@ export const findForeignLocks = async (ask: Query, key?: string): Promise<Readon
   const tables = isAdvisory ? [] : ((await ask(TABLES)) as readonly Row[] as readonly (Row & Table)[]);
   const wanted = tables.filter((table) => key === undefined || key.startsWith(keysBeginWith(table)));
   const found = await readAll(ask, [ADVISORY_LOCKS, ...wanted.map(rowsOf)]);
-  return new Map(found.map((row) => [String(row['key']), { value: String(row['value']), pttl: Number(row['pttl']) }]));
+  // A release may clear the owner, and leave the time as it is.
+  const held = found.filter((row) => !decodeLock(fieldsOf(String(row['value'])), 0).isFree);
+  return new Map(held.map((row) => [String(row['key']), { value: String(row['value']), pttl: Number(row['pttl']) }]));
 };

@@ -1,6 +1,7 @@
 /** Asks one Redis server. */
 
 import { randomBytes } from 'node:crypto';
+import { decodeLock, fieldsOf } from '../../../history/stored-lock.ts';
 import { messageOf } from '../../../model/errors.ts';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -109,12 +110,19 @@ export class RedisServer extends RedisConnection implements Server {
     ]);
     // The key may have expired between the two commands.
     if (string === null || pttl === GONE) return null;
-    if (string !== undefined) return { value: String(string), pttl: Number(pttl) };
+    if (string !== undefined)
+      return decodeLock(fieldsOf(String(string)), Date.now()).isFree ? null : { value: String(string), pttl: Number(pttl) };
     const type = String(await this.#read(db, 'TYPE', key));
     const words = await this.#words(db, key, type);
     if (type === 'none' || words?.length === 0) return null;
     const left = words && type === 'hash' && pttl === FOR_EVER ? await this.#timeOfFields(db, key, words) : Number(pttl);
-    return { value: words?.join(' ') ?? type, pttl: left };
+    const value = words?.join(' ') ?? type;
+    if (type === 'zset')
+      return { value, pttl: left, content: [await this.#read(db, 'ZRANGE', key, '0', '-1', 'WITHSCORES')].flat(2).join(' ') };
+    if (!words || type !== 'hash') return { value, pttl: left };
+    const fields = Object.fromEntries(words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])));
+    const { owner, isFree } = decodeLock(fields, Date.now());
+    return isFree ? null : { value: owner, pttl: left, ...(owner !== value && { content: JSON.stringify(fields) }) };
   }
 
   /** Since Redis 7.4, a hash also ends when its last field expires. */

@@ -2,7 +2,7 @@
  * Tells the lock's keys from all others. A pattern may match the user's data too, as `order:*` matches `order:7:customer`. So a matching key of a
  * service is followed only once a request may have locked it, and its values are recorded only once an acquire has.
  */
-import { RecentMap } from '../../../history/recent-map.ts';
+import { RecentMap } from './recent-map.ts';
 
 export interface LockKeySpec {
   readonly exact: readonly string[];

@@ -1,7 +1,8 @@
 /** Notices when a cache's traffic makes the tap, or the watch, fall behind. Holds would then be seen too late to be judged. */
-import { RecentMap } from '../../../history/recent-map.ts';
+
 import type { ConversationLine, TapOverloaded } from '../../../model/conversation.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { RecentMap } from './recent-map.ts';
 
 const WINDOW: Nanos = nanos(5_000);
 /** In a window. The tap is behind if it gets to its timer less often. */

@@ -1,6 +1,7 @@
 /** Thins out the traffic that does not concern the lock. A sample still shows the judge that a contender was active, and that its server answered. */
-import { RecentMap } from '../../../../history/recent-map.ts';
+
 import { type Clock, type Nanos, nanos } from '../../../../model/time.ts';
+import { RecentMap } from '../../../links/tap/recent-map.ts';
 
 /** Each kind gets this many lines at once, and then one in each interval. */
 const BURST = 50;

@@ -1,17 +1,29 @@
 import { describe, expect, it } from 'vitest';
+import type { ChangeLine } from '../model/conversation.ts';
+import { TAP } from '../model/conversation.ts';
+import type { Begin } from '../model/event.ts';
+import { millis } from '../model/time.ts';
 import { HistoryBuilder, KEY } from './history-builder.fixture.ts';
-import type { LostLock } from './holds.ts';
+import { earlyLossOf, lossOf } from './loss.ts';
 import { RunState } from './run-state.ts';
 
-const lost = (story: HistoryBuilder): readonly LostLock[] => {
+const recordOf = (story: HistoryBuilder): RunState => {
   const events = story.finish();
   const [begin] = events;
   const run = new RunState(begin?.type === 'begin' ? begin : undefined);
-  return events.flatMap((event, index) => run.observe(event, index + 1)?.lost ?? []);
+  for (const [index, event] of events.entries()) run.observe(event, index + 1);
+  run.entries.finish(story.now);
+  return run;
 };
+
 /** Who lost the lock, and where its key was missing. */
-const losses = (story: HistoryBuilder): readonly string[] =>
-  lost(story).map(({ hold: { contender }, without }) => `${contender}: ${without.join(' ')}`);
+const losses = (story: HistoryBuilder): readonly string[] => {
+  const run = recordOf(story);
+  return run.holds.all.flatMap((hold) => {
+    const loss = earlyLossOf(hold, run);
+    return loss ? `${hold.contender}: ${loss.without.join(' ')}` : [];
+  });
+};
 
 const promoted = (story: HistoryBuilder, node: string): HistoryBuilder =>
   story.line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node, detail: '' });
@@ -118,5 +130,105 @@ describe('a lock on servers that decide together', () => {
   it('is lost where most of them had the key and lack it, and not where they may be late', () => {
     expect(losses(held(...NODES).observed(none))).toEqual(['c1: etcd-2 etcd-3']);
     expect(losses(held('etcd-1', 'etcd-2').observed(none))).toEqual([]);
+  });
+});
+
+describe('a lock on a watched server', () => {
+  type Write = Omit<ChangeLine, 'type' | 'key'>;
+
+  class Watched extends HistoryBuilder {
+    #requests = 0;
+
+    constructor(options: ConstructorParameters<typeof HistoryBuilder>[0] = {}) {
+      super({ ttl: 60_000, topology: 'single', nodes: ['redis-1'], ...options });
+      for (const node of options.nodes ?? ['redis-1']) this.line(TAP, { type: 'watch', node, state: 'on' });
+    }
+
+    /** The Unix time that many milliseconds from now. */
+    in(delay: number): number {
+      return Math.round(Date.parse((this.events[0] as Begin).startedAt) + millis(this.now) + delay);
+    }
+
+    writes(by: string, ...writes: Write[]): this {
+      const id = ++this.#requests;
+      this.line(TAP, { type: 'request', by, node: 'redis-1', connection: 1, id, topic: 'lock', text: '', shape: 'script', keys: [KEY] });
+      for (const write of writes) this.line(TAP, { type: 'change', node: 'redis-1', key: KEY, by, request: id, ...write });
+      return this;
+    }
+
+    takes(by: string, ...writes: Write[]): this {
+      return this.writes(by, ...writes).line(by, { type: 'enter', op: 1, key: KEY });
+    }
+
+    /** How the last hold lost its key, and after how many tenths of a second. */
+    get loss(): string | undefined {
+      const run = recordOf(this.exit('c1'));
+      const hold = run.holds.all.at(-1);
+      const loss = hold && lossOf(hold, run);
+      return loss && `${loss.how} ${Math.round(millis(loss.at - hold.enterAt) / 100)}`;
+    }
+  }
+
+  const row = (owner: string | null, until: number): string =>
+    JSON.stringify({ locked_by: owner, lock_until: new Date(until).toISOString() });
+
+  it('is lost when a request removes its key, or when its time to live has run out unreported', () => {
+    const held = (): Watched => new Watched().takes('c1', { what: 'created', ttl: 1_000 }).wait(500);
+    expect(held().loss).toBeUndefined();
+    expect(held().writes('c2', { what: 'deleted' }).loss).toBe('removed 5');
+    expect(held().wait(2_000).loss).toBe('expired 10');
+    expect(held().writes('c1', { what: 'renewed', ttl: 3_000 }).wait(2_000).loss).toBeUndefined();
+  });
+
+  it('is not lost while the watch is off', () => {
+    const story = new Watched().takes('c1', { what: 'created', ttl: 1_000 });
+    expect(story.line(TAP, { type: 'watch', node: 'redis-1', state: 'off' }).wait(2_000).loss).toBeUndefined();
+  });
+
+  it.each<[string, (end: number) => Write[]]>([
+    ['a string', (end) => [{ what: 'created', value: `${end / 1_000}` }]],
+    ['a score', (score) => [{ what: 'created', entry: 'c1', score, ttl: 60_000 }]],
+    ['a row', (end) => [{ what: 'overwritten', value: row('c1', end) }]],
+    [
+      'a hash',
+      (end) => [
+        { what: 'created', entry: 'owner', value: 'c1' },
+        { what: 'created', entry: 'until', value: `${end}` },
+      ],
+    ],
+  ])('lapses at the time in %s', (_, writesOf) => {
+    const story = new Watched();
+    expect(story.takes('c1', ...writesOf(story.in(2_000))).wait(3_000).loss).toBe('lapsed 20');
+  });
+
+  it('does not lapse at a time that only repeats its first time to live', () => {
+    const story = new Watched();
+    const value = `c1 ${story.in(2_000)}`;
+    story.takes('c1', { what: 'created', value, ttl: 2_000 }).wait(400).writes('c1', { what: 'renewed', value, ttl: 2_000 });
+    expect(story.wait(1_800).loss).toBeUndefined();
+  });
+
+  it('is lost when its row is marked as free', () => {
+    const story = new Watched();
+    const end = story.in(5_000);
+    story.takes('c1', { what: 'overwritten', value: row('c1', end) }).wait(300);
+    expect(story.writes('c2', { what: 'overwritten', value: row(null, end) }).loss).toBe('removed 3');
+  });
+
+  it('rests on the last try of its attempt, even if that change is written after the entry', () => {
+    const story = new Watched().writes('c1', { what: 'created' }).writes('c1', { what: 'deleted' }).takes('c1');
+    story.line(TAP, { type: 'change', node: 'redis-1', key: KEY, by: 'c1', request: 3, what: 'created', ttl: 1_000 });
+    expect(story.wait(2_000).loss).toBe('expired 10');
+  });
+
+  it('survives on a new primary that has a copy of its key', () => {
+    const failover = (copies: Write[]): Watched => {
+      const story = new Watched({ topology: 'sentinel', nodes: ['redis-1', 'redis-2'] }).takes('c1', { what: 'created', ttl: 1_000 });
+      for (const copy of copies) story.line(TAP, { type: 'change', key: KEY, ...copy });
+      promoted(story, 'redis-2');
+      return story.wait(2_000);
+    };
+    expect(failover([{ node: 'redis-2', what: 'created', replicated: true }]).loss).toBeUndefined();
+    expect(failover([]).loss).toBe('expired 10');
   });
 });

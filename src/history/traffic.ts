@@ -1,0 +1,63 @@
+/** What each process sent through the tap: its requests with their replies and effects, and its connections. */
+import type { EventOf, HistoryEvent } from '../model/event.ts';
+import type { Nanos } from '../model/time.ts';
+import { SpanIndex } from './span-index.ts';
+import type { TimeSpan } from './time-span.ts';
+
+/** A request, with its reply and its effects. Its span is the moment when it was sent. */
+export interface Exchange extends EventOf<'request'>, TimeSpan {
+  readonly line: number;
+  reply?: EventOf<'reply'>;
+  readonly changes: Change[];
+}
+
+export interface Change extends EventOf<'change'> {
+  readonly line: number;
+  /** The request that made it. */
+  readonly exchange: Exchange | undefined;
+  /** The earliest time at which it can have happened. `at` is the latest. */
+  readonly earliestAt: Nanos;
+}
+
+type Connection = EventOf<'connection'> & TimeSpan;
+
+export class Traffic {
+  readonly #byId = new Map<number | undefined, Exchange>();
+  readonly #exchanges = new SpanIndex<Exchange>();
+  readonly #connections = new SpanIndex<Connection>();
+
+  see(event: HistoryEvent, line: number): void {
+    const { at } = event;
+    if (event.type === 'connection') this.#connections.add(event.by, { ...event, from: at, to: at });
+    else if (event.type === 'request') {
+      const exchange: Exchange = { ...event, line, from: at, to: at, changes: [] };
+      this.#byId.set(event.id, exchange);
+      this.#exchanges.add(event.by, exchange);
+    } else if (event.type === 'reply') {
+      const exchange = this.#byId.get(event.request);
+      if (exchange) exchange.reply ??= event;
+    }
+  }
+
+  exchange(id: number | undefined): Exchange | undefined {
+    return this.#byId.get(id);
+  }
+
+  sentBy(process: string, from: Nanos, to: Nanos): Exchange[] {
+    return this.#exchanges.touching(process, from, to);
+  }
+
+  lockRequestsOf(process: string, from: Nanos, to: Nanos): Exchange[] {
+    return this.sentBy(process, from, to).filter(({ topic }) => topic === 'lock');
+  }
+
+  /** The lines about connections of the process that opened or closed in this time. */
+  connectionsOf(process: string, from: Nanos, to: Nanos): Connection[] {
+    return this.#connections.touching(process, from, to);
+  }
+
+  /** When connections of the process ended in this time. */
+  disconnectsOf(process: string, from: Nanos, to: Nanos): Nanos[] {
+    return this.connectionsOf(process, from, to).flatMap(({ state, at }) => (state === 'closed' ? at : []));
+  }
+}

@@ -1,0 +1,191 @@
+/** Who asked for the lock, and who was inside. In one turn an asker asks, may hold the lock, and releases it. */
+import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
+import type { EventOf, HistoryEvent, Outcome } from '../model/event.ts';
+import { namingsIn } from '../model/job-lock.ts';
+import { processOf } from '../model/life.ts';
+import type { Nanos } from '../model/time.ts';
+import type { Hold } from './grant.ts';
+import { SpanIndex } from './span-index.ts';
+import { type Moment, NEVER } from './time-span.ts';
+
+export interface Turn {
+  readonly asker: string;
+  /** The asker's contender, whose connections it uses. */
+  readonly process: string;
+  readonly key: string;
+  /** Absent for a self-driven program, which reports only its holds. */
+  readonly asked?: Moment;
+  /** Its grant cannot be older: the time of its request, or else of its process's previous hold of the key. */
+  readonly earliestGrant: Nanos;
+  entered?: Moment;
+  /** The holder is a reader. */
+  shared?: boolean | undefined;
+  /** The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its line was read late. */
+  exited?: Moment & { readonly how: 'done' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined };
+  /** The lock reported a failed extension to the test, which decides what its holder does then. */
+  wasRefusedExtension?: true;
+  /** When its lease was last seen or reported to be extended. */
+  extendedAt?: Nanos;
+  /** The test extends the lease, and not the lock. */
+  isExtendedOnDemand?: true;
+  /** Its release was cancelled, and the program did not repeat it. */
+  gaveUpRelease?: true;
+  died?: Moment;
+  readonly from: Nanos;
+  /** When it was refused, finished its release, or died. */
+  to: Nanos;
+}
+
+export type HeldTurn = Turn & { readonly entered: Moment };
+
+export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefined;
+
+/** A self-driven program has its own word for a key. */
+export const isKeyOf = ({ key: word, asker, asked }: Turn, key: string): boolean =>
+  word === key || (!asked && namingsIn([key], { writer: asker, key: word }).length > 0);
+
+interface AskerLine {
+  readonly writer: string;
+  readonly key: string;
+  readonly at: Nanos;
+}
+
+export class Turns {
+  /** In the order of their first lines. */
+  readonly all: Turn[] = [];
+  /** By asker, then by key. */
+  readonly #open = new Map<string, Map<string, Turn>>();
+  readonly #byProcess = new SpanIndex<Turn>();
+  readonly #byEnterLine = new Map<number, HeldTurn>();
+  /** By process and key. Only for self-driven programs. */
+  readonly #enteredAt = new Map<string, Nanos>();
+
+  /** The turns with a hold, in the order of their entries. */
+  get held(): HeldTurn[] {
+    return [...this.#byEnterLine.values()];
+  }
+
+  of({ enterLine }: Hold): HeldTurn {
+    return this.#byEnterLine.get(enterLine) as HeldTurn;
+  }
+
+  /** The turns of this process for this key on the servers, in a window of time. */
+  ofOwner({ owner = '', key }: { readonly owner: string | undefined; readonly key: string }, from: Nanos, to: Nanos = from): Turn[] {
+    return this.#byProcess.touching(owner, from, to).filter((turn) => isKeyOf(turn, key));
+  }
+
+  /** The turns that have not ended yet. */
+  get open(): Turn[] {
+    return [...this.#open.values()].flatMap((ofAsker) => [...ofAsker.values()]);
+  }
+
+  /** The turns whose askers are in the critical section now. */
+  get inside(): Turn[] {
+    return this.open.filter(({ entered, exited }) => entered && !exited);
+  }
+
+  isInside(name: string): boolean {
+    return this.inside.some(({ asker }) => asker === name);
+  }
+
+  /** The holders that must keep this asker out now, in a run with one key. Empty if there is room for it. */
+  blockersOf(name: string, contract: Contract, claim: Claim = {}): readonly Turn[] {
+    return blockersOf(
+      contract,
+      claim,
+      this.inside.filter(({ asker }) => asker !== name),
+    );
+  }
+
+  /** Whether some key has no room left now. */
+  isFull(contract: Contract): boolean {
+    const { inside } = this;
+    return inside.some(
+      ({ key }) =>
+        blockersOf(
+          contract,
+          {},
+          inside.filter((other) => other.key === key),
+        ).length > 0,
+    );
+  }
+
+  see(event: HistoryEvent, line: number): void {
+    const { type } = event;
+    if (type === 'invoke') this.#invoked(event, line);
+    else if (type === 'ok' || type === 'fail' || type === 'info') this.#answered(event);
+    else if (type === 'enter') this.#entered(event, line);
+    else if (type === 'exit') this.#exited(event, line);
+    else if (type === 'gate') this.#cameToGate(event);
+    else if (type === 'kill' || type === 'death') this.#died(event, line);
+  }
+
+  #invoked(event: EventOf<'invoke'>, line: number): void {
+    const turn = this.#turnOf(event);
+    if (turn && event.f === 'extend' && !event.seen && !event.reported) turn.isExtendedOnDemand = true;
+    if (event.f === 'acquire' && (!turn || turn.entered)) this.#begin(event, { at: event.at, line });
+  }
+
+  #answered(event: Outcome): void {
+    const turn = this.#turnOf(event);
+    if (!turn) return;
+    const { type, f, at } = event;
+    if (f === 'extend' && type !== 'ok') turn.wasRefusedExtension = true;
+    if (f === 'extend' && type === 'ok' && turn.asked) turn.extendedAt = at;
+    if (f === 'release' && type === 'info' && event.cancelled) turn.gaveUpRelease = true;
+    if (f === 'release' || (f === 'acquire' && type === 'fail' && !event.waits)) this.#end(event);
+  }
+
+  #entered(event: EventOf<'enter'>, line: number): void {
+    const open = this.#turnOf(event);
+    const turn = open && !open.entered ? open : this.#begin(event);
+    this.#byEnterLine.set(line, Object.assign(turn, { entered: { at: event.at, line }, shared: event.shared }));
+    if (!turn.asked) this.#enteredAt.set(`${turn.process} ${turn.key}`, event.at);
+  }
+
+  #exited(event: EventOf<'exit'>, line: number): void {
+    const turn = this.#turnOf(event);
+    if (!turn) return;
+    turn.exited = { at: event.at, line, since: event.since, how: event.left ? 'left' : event.lost ? 'lost' : 'done' };
+    if (!turn.asked || event.left) this.#end(event);
+  }
+
+  /** An acquire with an unknown outcome may still lead to an `enter`. A gate shows that it has not. */
+  #cameToGate({ writer, gate, at }: EventOf<'gate'>): void {
+    if (gate === 'acquire') for (const key of this.#open.get(writer)?.keys() ?? []) this.#end({ writer, key, at });
+  }
+
+  #died({ contender, at }: EventOf<'kill' | 'death'>, line: number): void {
+    for (const turn of this.open.filter(({ process, asker }) => process === contender || asker === contender)) {
+      turn.died = { at, line };
+      if (turn.entered) turn.exited ??= { at, line, how: 'died' };
+      this.#end({ writer: turn.asker, key: turn.key, at });
+    }
+  }
+
+  #turnOf({ writer, key }: AskerLine): Turn | undefined {
+    return this.#open.get(writer)?.get(key);
+  }
+
+  /** Ends the asker's previous turn for this key. */
+  #begin(event: AskerLine, asked?: Moment): Turn {
+    const { writer, key, at } = event;
+    const process = processOf(writer);
+    const earliestGrant = asked?.at ?? this.#enteredAt.get(`${process} ${key}`) ?? -NEVER;
+    const turn: Turn = { asker: writer, process, key, ...(asked && { asked }), earliestGrant, from: at, to: NEVER };
+    this.#end(event);
+    this.all.push(turn);
+    this.#byProcess.add(process, turn);
+    this.#open.set(writer, (this.#open.get(writer) ?? new Map()).set(key, turn));
+    return turn;
+  }
+
+  #end(event: AskerLine): void {
+    const turn = this.#turnOf(event);
+    if (!turn) return;
+    turn.to = event.at;
+    const turns = this.#open.get(event.writer);
+    turns?.delete(event.key);
+    if (turns?.size === 0) this.#open.delete(event.writer);
+  }
+}

@@ -1,0 +1,34 @@
+/** What several duties allow for: late lines, pauses, and requests that a fault held back. */
+import { storesOf } from '../../history/entries.ts';
+import { type FaultSpan, linksOf } from '../../history/fault-spans.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
+import type { Turn } from '../../history/turns.ts';
+import type { Nanos } from '../../model/time.ts';
+import { RECORDING_LAG } from '../../model/tolerances.ts';
+
+/** Whether every change before this time is recorded: the record goes on for long enough, or each store has shown the effect of a later request. */
+export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
+  if (at + RECORDING_LAG <= entries.end) return true;
+  const isLater = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
+  return storesOf(entries.all.filter(({ created, ended }) => isLater(created) || isLater(ended))).size >= entries.stores.length;
+};
+
+/** The earliest time at which a request can have reached its server. */
+export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: RunState): Nanos => {
+  const links = linksOf(by, [node]);
+  // Before its proof a cut may not act yet. But if it lets replies pass, a reply that comes after the healing shows that it did.
+  const hasHeld = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean =>
+    ((direction === 'upstream' || direction === 'both') && provedAt <= at) ||
+    (direction === 'upstream' && injectAt <= at && provedAt + RECORDING_LAG < healAt && (reply?.at ?? NEVER) > healAt);
+  const cuts = faults.all.filter((fault) => hasHeld(fault) && fault.targets.some((link) => links.includes(link)));
+  return Math.max(at, ...cuts.map(({ healAt }) => healAt));
+};
+
+/** How long the holder was certainly at work after this moment, without a report of a lost lock. */
+export const workedOnAfter = ({ process, exited }: Turn, moment: Nanos, { entries, pauses }: RunState): Nanos => {
+  if (exited?.how === 'left') return 0;
+  const end = Math.min(exited?.since ?? exited?.at ?? NEVER, entries.end);
+  return end - moment - pauses.withTap(process, moment, end);
+};
