@@ -62,6 +62,8 @@ export class ApplicationCoverage implements CoverageRule {
   /** The hold that the story detained last. The run is about it. */
   #subject: Hold | undefined;
   readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
+  /** A leader stays beyond the last step, and so through the healing of the faults that the story has left in place. */
+  #lastStepAt: Nanos = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -71,6 +73,9 @@ export class ApplicationCoverage implements CoverageRule {
   readonly on: Handlers = {
     kept: ({ op }) => {
       this.#subject = this.#run.holds.all.findLast((hold) => hold.op === op);
+    },
+    milestone: ({ what, at }) => {
+      if (what === 'triggered') this.#lastStepAt = at;
     },
     reply: ({ by, at, error }) => {
       if (!error) this.#replies.push({ copy: by, at });
@@ -123,7 +128,8 @@ export class ApplicationCoverage implements CoverageRule {
   #testBeganAt({ hold, during, own }: TestedHold): Nanos {
     const beginOf = (fault: FaultSpan): Nanos => {
       const { stallsHolder, delaysLinks } = effectsOf(fault.kind);
-      return (stallsHolder && own.includes(fault)) || delaysLinks || fault.healAt >= hold.endAt ? fault.provedAt : fault.healAt;
+      const lasts = fault.healAt >= Math.min(hold.endAt, this.#lastStepAt);
+      return (stallsHolder && own.includes(fault)) || delaysLinks || lasts ? fault.provedAt : fault.healAt;
     };
     return Math.max(hold.enterAt, this.#run.servers.promotion?.at ?? 0, ...during.map(beginOf));
   }
