@@ -121,7 +121,6 @@ class Patience {
     this.#context = context;
     this.#began = context.bed.now;
     this.#last = { at: this.#began, cpu: 0 };
-    if (context.options.load !== undefined) this.#readyAt = this.#began;
   }
 
   isOver(lines: number, { uses, log }: Sighting): boolean {
@@ -130,7 +129,11 @@ class Patience {
     const reruns = bed.events.filter(({ type }) => type === 'rerun').length;
     if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
       const cpu = bed.contenders.cpu(FIRST_COPY);
-      if (reruns > 0 || cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at)) this.#readyAt = now;
+      // On a busy machine, a program that starts gets little time, and waits for more.
+      const isResting =
+        cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) && !bed.contenders.states(FIRST_COPY).includes('R');
+      const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
+      if (reruns > 0 || isResting || hasAnswered) this.#readyAt = now;
       this.#last = { at: now, cpu };
       this.#linesWhenReady = lines;
     }
