@@ -1,7 +1,8 @@
 /** A trial injects a fault at one request of one contender, and then checks that the lock still works. */
+import type { Begin } from './event.ts';
 import type { FaultSpec } from './fault-kinds.ts';
 import type { Millis } from './time.ts';
-import { SERVER_ERRORS } from './trap.ts';
+import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 
 export const VICTIM = 'c1';
 export const RIVAL = 'c2';
@@ -43,12 +44,19 @@ export interface Trial {
   readonly fault?: RequestFault | FaultSpec;
   /** Default: `moment`. Without a fault, how long the victim waits or holds. */
   readonly lasts?: TrialLength;
-  /** Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its release. Default: `inside`. */
+  /**
+   * Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its release. Default: `inside`. In an application,
+   * the victim is the holder unless the trial says `inside`.
+   */
   readonly rival?: 'inside' | 'gone';
   /** The rival is the victim's sibling, which shares its client or its lock object. */
   readonly sibling?: true;
   /** A second fault, for a moment, at the contender's next request. */
   readonly next?: RequestFault;
 }
+
+/** The requests that trials aim at, apart from heartbeats. Any request of an application may belong to its lock. */
+export const sweptTopics = ({ witness }: Pick<Begin, 'witness'> = {}): TrapSpec['topics'] =>
+  witness === 'work' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
 
 export const rivalOf = ({ sibling }: Trial): string => (sibling ? SIBLING : RIVAL);

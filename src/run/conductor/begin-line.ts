@@ -5,7 +5,7 @@ import { hasOneHolder } from '../../model/contract.ts';
 import { hasHiddenLease } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
-import { askerNames, isLongWork } from '../../model/scenario.ts';
+import { askerNames, hasTrials, isLongWork } from '../../model/scenario.ts';
 import { witnessOf } from '../../model/service.ts';
 import type { Clock, Origin } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
@@ -38,7 +38,7 @@ export const beginLineOf = (
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && takesOrders);
-  const isUnkept = !story.steps.some(({ detain }) => detain);
+  const isUnkept = !story.steps.some(({ detain }) => detain) && !(traits?.service?.callsWork && hasTrials(story));
   // An adapter keeps the question of a story. An application has stories of its own.
   const asked = askedBy((application ? undefined : scenario.stories[topology]) ?? story, topology);
   return {

@@ -2,6 +2,7 @@
 import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
 import type { Millis } from '../../model/time.ts';
 import { ARRANGEMENTS, can, type TopologyKind } from '../../model/topology.ts';
 
@@ -33,6 +34,8 @@ export interface HuntProfile {
   readonly cancels?: boolean;
   /** How long a piece of work takes, if the program decides itself when to take the lock. */
   readonly ownWork: Millis | undefined;
+  /** It calls the work address, and no server shows which of its requests belong to its lock. */
+  readonly isApplication?: boolean;
 }
 
 /** Short enough for many runs, and long enough for a busy machine. */
@@ -68,5 +71,6 @@ export const profileOf = (lock: LockDefinition, requested: Millis | undefined): 
     hasSiblings: traits?.askers !== undefined,
     cancels: traits?.cancels === true,
     ownWork: traits?.jobDuration,
+    isApplication: steeringOf(traits) === 'work-address',
   };
 };

@@ -1,9 +1,9 @@
 /** Reads from a run without faults which requests a lock sends in each of its phases. */
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import type { ChangeKind } from '../../../model/conversation.ts';
-import type { EventOf, HistoryEvent } from '../../../model/event.ts';
+import type { Begin, EventOf, HistoryEvent } from '../../../model/event.ts';
 import { type Millis, millis } from '../../../model/time.ts';
-import { type LockPhase, VICTIM } from '../../../model/trial.ts';
+import { type LockPhase, sweptTopics, VICTIM } from '../../../model/trial.ts';
 
 export interface LearnedRequest {
   readonly phase: LockPhase;
@@ -33,16 +33,17 @@ const MOST_IN_PHASE = 8;
 type Request = EventOf<'request'>;
 
 /** The victim's requests in the step that is named after this phase. */
-const requestsIn = (events: readonly HistoryEvent[], phase: LockPhase, areIndependent: boolean): Request[] => {
+const requestsIn = (events: readonly HistoryEvent[], phase: LockPhase, begin: Begin | undefined): Request[] => {
+  const topics = [...sweptTopics(begin), 'heartbeat'];
   const lineOf = (what: string): number =>
     events.findIndex((event) => event.type === 'milestone' && event.step === phase && event.what === what);
   const [from, to] = [lineOf('entered-phase'), lineOf('left-phase')];
   const sent = events
     .slice(from, Math.max(from, to))
     .filter(
-      (event): event is Request => event.type === 'request' && (event.by === VICTIM || phase === 'working') && event.topic !== 'other',
+      (event): event is Request => event.type === 'request' && (event.by === VICTIM || phase === 'working') && topics.includes(event.topic),
     );
-  return areIndependent ? sent.filter(({ node }) => node === sent[0]?.node) : sent;
+  return begin?.deciding?.grants === 'majority' ? sent.filter(({ node }) => node === sent[0]?.node) : sent;
 };
 
 /** A request that follows the same request as before is a repetition. Bursts all look alike, so each counts. */
@@ -74,7 +75,7 @@ export const learnFrom = async (history: HistorySource, phases: readonly LockPha
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
   const effects = effectsByShape(events);
-  const sent = new Map(phases.map((phase) => [phase, requestsIn(events, phase, begin?.deciding?.grants === 'majority')]));
+  const sent = new Map(phases.map((phase) => [phase, requestsIn(events, phase, begin)]));
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt.

@@ -45,6 +45,17 @@ describe('the trials of a sweep', () => {
     expect(singleFaultsOn('etcd').filter(({ trial }) => trial.fault === 'LOADING')).toEqual([]);
   });
 
+  it("give an application's request each fault as a holder and as a waiter, whatever the request was seen to do", () => {
+    const profile = { ...profileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
+    const trials = singleFaults({ ...LEARNED, requests: [request('working', 'script 1')] }, profile);
+    const rivalsAt = (fault: string) => trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);
+    expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([
+      [undefined, 'inside'],
+      [undefined, 'inside'],
+    ]);
+    expect(new Set(trials.map(({ name }) => name)).size).toBe(trials.length);
+  });
+
   it('hit all independent servers, one, and a majority', () => {
     const trials = singleFaultsOn('redlock').filter(({ name }) => name.startsWith('releasing-1-late-request-lease'));
     expect(trials.map(({ trial }) => trial.nodes?.length)).toEqual([5, 1, 3]);

@@ -93,10 +93,14 @@ const CAN_FAIL: Readonly<Record<ServerError, (request: LearnedRequest) => boolea
   LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
 };
 
-const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, { topology, hasSiblings }: HuntProfile): boolean => {
+const fits = (
+  { fault, phases, sibling }: Variant,
+  request: LearnedRequest,
+  { topology, hasSiblings, isApplication }: HuntProfile,
+): boolean => {
   if (sibling && !hasSiblings) return false;
   const canFail = typeof fault === 'string' && fault in CAN_FAIL ? CAN_FAIL[fault as ServerError] : undefined;
-  return (phases?.includes(request.phase) ?? true) && (!canFail || (can(topology, 'redis') && canFail(request)));
+  return (phases?.includes(request.phase) ?? true) && (!canFail || (can(topology, 'redis') && (isApplication || canFail(request))));
 };
 
 /** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
@@ -145,6 +149,11 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
         const which = phase === 'working' ? { shape } : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
         const isBrief = fault.lasts === undefined && String(fault.fault).startsWith('late');
         const needsLongLease = isBrief && phase === 'waiting' && lock.listens && profile.mayChangeTtl && can(profile.topology, 'redis');
+        // An application sends the same request as a holder and as a waiter.
+        if (profile.isApplication)
+          return nodeChoices(variant, profile).flatMap((nodes) =>
+            [{}, { rival: 'inside' } as const].map((role) => planned({ phase, ...which, ...nodes, ...fault, ...role })),
+          );
         const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
         return nodeChoices(variant, profile).flatMap((nodes) =>
           Array.from({ length: repeats }, (_, repeat) =>

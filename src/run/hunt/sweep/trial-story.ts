@@ -21,9 +21,12 @@ export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
 
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
 export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
-  const { topology, voters, queues, ownWork } = profile;
+  const { topology, voters, queues, ownWork, isApplication } = profile;
   const ttl = trials[0]?.ttl ?? profile.ttl;
-  const cast = { contenders: queues ? 3 : 2, ...(trials.some(({ trial }) => trial.sibling) && { roles: { [VICTIM]: { askers: 2 } } }) };
+  const cast = {
+    contenders: queues || isApplication ? 3 : 2,
+    ...(trials.some(({ trial }) => trial.sibling) && { roles: { [VICTIM]: { askers: 2 } } }),
+  };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
   const warmUp: PlannedTrial = {
     name: 'warm-up',

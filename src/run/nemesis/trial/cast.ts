@@ -11,8 +11,8 @@ import type { Watch } from '../watch.ts';
 type Activity = 'idle' | 'asking' | 'inside' | 'busy';
 
 export class Cast {
-  /** The contender that has entered last. */
-  lastHolder: string | undefined;
+  /** The writer of the last `enter`. */
+  lastHold: string | undefined;
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
   readonly #signal: AbortSignal;
@@ -31,6 +31,10 @@ export class Cast {
     this.#signal = signal;
   }
 
+  get lastHolder(): string | undefined {
+    return this.lastHold && processOf(this.lastHold);
+  }
+
   /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     const { writer } = event;
@@ -45,8 +49,8 @@ export class Cast {
         return;
       case 'enter':
         this.#activities.set(writer, 'inside');
-        this.lastHolder = processOf(writer);
-        this.#count('enters', this.lastHolder);
+        this.lastHold = writer;
+        this.#count('enters', processOf(writer));
         if (this.#wishes.has(writer)) this.#grantWish(writer);
         return;
       case 'exit':

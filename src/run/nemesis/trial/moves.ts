@@ -14,7 +14,7 @@ export const TIMEOUTS: Millis = 8_000;
 /** Longer than the duties give a lock to tell its holder. */
 const REACTION: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
-const LAST_RENEWAL = 0.85;
+export const LAST_RENEWAL = 0.85;
 /** A waiter has sent each kind of its requests within this time, apart from heartbeats. */
 const FIRST_REQUESTS: Millis = 2_000;
 /** It joins the queue behind the victim. */

@@ -34,12 +34,13 @@ export class Traps implements AsyncDisposable {
     tap: TapControl,
     contender: string,
     { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial,
+    topics: TrapSpec['topics'],
   ): Promise<Traps> {
     const isOfTap = typeof fault === 'string';
     const scope = isOfTap && lasts !== 'moment' ? 'contender' : 'connection';
     const spec = {
       contender,
-      topics: heartbeat ? ['heartbeat'] : ['lock', 'burst'],
+      topics: heartbeat ? ['heartbeat'] : topics,
       ...(shape !== undefined && { shape }),
       count,
       holds: isOfTap ? heldFor(fault) : 'reply',

@@ -3,14 +3,16 @@ import type { Begin, HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type FaultSpec, type Workload } from '../../../model/scenario.ts';
 import type { TapControl } from '../../../model/trap.ts';
-import { type RequestFault, type Trial, VICTIM } from '../../../model/trial.ts';
+import { type RequestFault, sweptTopics, type Trial, VICTIM } from '../../../model/trial.ts';
 import { aimAtRequests, isServerError, kindOfRequestFault, type SprungTrap } from '../../faults/at-request.ts';
 import { checkFault } from '../../faults/catalogue.ts';
 import type { ContenderControl } from '../../faults/contender-control.ts';
 import type { AimableFault } from '../../faults/fault.ts';
+import type { Detainer } from '../detention.ts';
 import type { NemesisLog } from '../nemesis-log.ts';
 import type { Watch } from '../watch.ts';
 import { Aftermath, SENT, StuckError } from './aftermath.ts';
+import { applicationMoves } from './application-moves.ts';
 import { Cast } from './cast.ts';
 import { directedMoves, MOMENT, type Moves, selfDrivenMoves } from './moves.ts';
 import { Traps } from './traps.ts';
@@ -21,6 +23,8 @@ export interface TrialsOptions {
   readonly contenders: ContenderControl;
   readonly tap: TapControl;
   readonly watch: Watch;
+  /** Keeps the holders of an application inside. */
+  readonly detainer?: Detainer;
   readonly log: NemesisLog;
   readonly signal: AbortSignal;
   /** Resolves to whether the fault was proved. */
@@ -38,12 +42,13 @@ export class Trials {
   readonly #moves: Moves;
 
   constructor(options: TrialsOptions) {
-    const { begin, workload, contenders, watch, signal } = options;
+    const { begin, workload, contenders, watch, signal, detainer } = options;
     const setting = { names: askerNames(workload), ttl: workload.ttl, signal };
     this.#options = options;
     this.#cast = new Cast(contenders, watch, signal);
     const stage = { ...setting, cast: this.#cast, aftermath: new Aftermath(this.#cast, begin, setting) };
-    this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
+    if (detainer && begin.witness === 'work') this.#moves = applicationMoves(this.#cast, detainer, begin, setting);
+    else this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
   }
 
   /** Must be called with every event of the history. */
@@ -74,12 +79,11 @@ export class Trials {
   }
 
   async #try(step: string, trial: Trial): Promise<Outcome> {
-    const { log, tap } = this.#options;
+    const { log } = this.#options;
     const { phase, fault, request, shape } = trial;
     using _ = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
-    await using traps =
-      fault !== undefined && (request ?? shape) !== undefined ? await Traps.set(tap, this.#moves.victim(), trial) : undefined;
+    await using traps = fault !== undefined && (request ?? shape) !== undefined ? await this.#setTraps(trial) : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
     if (fault === undefined) {
       await this.#moves.play(trial);
@@ -102,11 +106,16 @@ export class Trials {
     await this.#moves.duringFault(trial);
     if (cancels) await traps?.[Symbol.asyncDispose]();
     const next = trial.next && { phase, fault: trial.next, ...(trial.nodes && { nodes: trial.nodes }) };
-    await using nextTraps = next && (await Traps.set(tap, this.#moves.victim(), next));
+    await using nextTraps = next && (await this.#setTraps(next));
     if (!(await this.#options.heal(step))) return 'unproved';
     if (next && nextTraps) await this.#tryNext(`${step}-next`, next, next.fault, nextTraps);
     await this.#moves.afterFault(trial);
     return 'done';
+  }
+
+  #setTraps(trial: Trial): Promise<Traps> {
+    const { tap, begin } = this.#options;
+    return Traps.set(tap, this.#moves.victim(), trial, sweptTopics(begin));
   }
 
   /** Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its last request. */
