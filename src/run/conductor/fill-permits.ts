@@ -1,5 +1,4 @@
 /** At the end of a run a semaphore must still have all its permits. So holders stay for a while, until it is full and keeps another contender out. */
-import type { Occupancy } from '../../history/occupancy.ts';
 import { ALL_PERMITS } from '../../history/recovery.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
@@ -18,8 +17,6 @@ const PATIENCE: Millis = 10_000;
 
 interface FillOptions {
   readonly story: Story;
-  /** Has followed the run from its start. */
-  readonly occupancy: Occupancy;
   /** Undefined for self-driven programs. Their holders cannot be kept inside, so their own work must fill it. */
   readonly contenders: Contenders | undefined;
   readonly watch: Watch;
@@ -27,22 +24,23 @@ interface FillOptions {
   readonly signal: AbortSignal;
 }
 
-export const fillPermits = async ({ story, occupancy, contenders, watch, log, signal }: FillOptions): Promise<void> => {
-  const { ttl, contract } = story.workload;
+export const fillPermits = async ({ story, contenders, watch, log, signal }: FillOptions): Promise<void> => {
+  const { ttl } = story.workload;
+  const { turns, contract } = watch.run;
   const setGates = (state: 'open' | 'closed'): Promise<unknown> =>
     Promise.all(contenders?.askers.map((name) => contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl))) ?? []);
   const next = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
     unlessLate(watch.next(wanted, limit, signal), undefined, signal);
   const limit = 2 * ttl + PATIENCE;
   watch.mark();
-  log.milestone(ALL_PERMITS, 'triggered', `${contenders ? 'holders stay' : 'the work goes on'} until ${contract?.permits} are inside`);
+  log.milestone(ALL_PERMITS, 'triggered', `${contenders ? 'holders stay' : 'the work goes on'} until ${contract.permits} are inside`);
   await setGates('closed');
-  if (await next(() => occupancy.isFull, limit)) {
-    log.milestone(ALL_PERMITS, 'recovered', `${contract?.permits} holders were inside at once`);
+  if (await next(() => turns.isFull(contract), limit)) {
+    log.milestone(ALL_PERMITS, 'recovered', `${contract.permits} holders were inside at once`);
     watch.mark();
-    if (contenders && contenders.askers.length > (contract?.permits ?? 1))
+    if (contenders && contenders.askers.length > (contract.permits ?? 1))
       await next(
-        (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && occupancy.blockersOf(event.writer).length > 0,
+        (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && turns.blockersOf(event.writer, contract).length > 0,
         PATIENCE,
       );
   } else log.milestone(ALL_PERMITS, 'missed', `the semaphore did not fill within ${duration(limit)}`);

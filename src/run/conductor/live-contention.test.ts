@@ -1,10 +1,15 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
+import { Turns } from '../../history/turns.ts';
 import { LiveContention } from './live-contention.ts';
 
 const isMissingAfter = (story: HistoryBuilder): boolean => {
   const contention = new LiveContention();
-  for (const event of story.events) contention.observe(event);
+  const turns = new Turns();
+  for (const [index, event] of story.events.entries()) {
+    turns.see(event, index + 1);
+    contention.observe(event, turns);
+  }
   return contention.isMissing;
 };
 

@@ -14,7 +14,7 @@ export class RunHistory extends LiveHistory {
   readonly schedule = new Schedule();
 
   constructor(options: LiveHistoryOptions, progress: RunProgress, begin: Begin) {
-    super({ ...options, isReentrant: begin.contract?.reentrant });
+    super({ ...options, isReentrant: begin.contract?.reentrant }, begin);
     this.begin = begin;
     this.nemesisWriter = this.writerOf('nemesis');
     this.tally = new Tally(progress, begin);

@@ -1,6 +1,5 @@
 /** Runs a story while contenders compete: the nemesis goes through its steps, every fault is healed, and the lock must work again. */
 
-import { Occupancy } from '../../history/occupancy.ts';
 import { MUTEX } from '../../model/contract.ts';
 import type { BypassError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
@@ -57,6 +56,7 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     begin: history.begin,
     onWait,
     watch,
+    entries: watch.run.entries,
     log,
     injectedFaults,
     random: randomFrom(seed, 'nemesis'),
@@ -65,9 +65,7 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
   const { begin } = history;
   const { permits } = begin.contract ?? MUTEX;
   const contention = new LiveContention(begin);
-  const occupancy = new Occupancy(begin.contract);
-  watch.onEvent((event) => contention.observe(event));
-  watch.onEvent((event) => occupancy.see(event));
+  watch.onEvent((event) => contention.observe(event, watch.run.turns));
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
     const hasRecovered = await awaitRecovery({
@@ -81,7 +79,7 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     });
     if (!hasRecovered || !permits) return;
     progress(`waiting for ${permits} holders at once`);
-    await fillPermits({ story, occupancy, contenders: begin.work ? undefined : contenders, watch, log, signal });
+    await fillPermits({ story, contenders: begin.work ? undefined : contenders, watch, log, signal });
   };
   using _ = new BypassDetector({ cluster: context.cluster, connections: () => contenders.connections(), injectedFaults, log, onBypass });
   await nemesis.prepare();

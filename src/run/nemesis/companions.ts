@@ -2,7 +2,6 @@
  * Fills a semaphore around one holder. The companions take the other permits, and keep them until that holder has left. So the story's own contenders
  * compete for one permit, as for a mutex.
  */
-import { Occupancy } from '../../history/occupancy.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { list } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -28,7 +27,6 @@ export class Companions {
   readonly #options: CompanionsOptions;
   readonly #acquireGates: AcquireGates;
   readonly #names: readonly string[];
-  readonly #occupancy = new Occupancy();
   #holder: string | undefined;
 
   constructor(options: CompanionsOptions, acquireGates: AcquireGates) {
@@ -39,7 +37,6 @@ export class Companions {
 
   /** Call with every event. */
   see(event: HistoryEvent): void {
-    this.#occupancy.see(event);
     const hasLeft = event.type === 'exit' && event.writer === this.#holder;
     // A dead holder keeps its permit until its lease ends, so they stay until that has gone to another contender.
     const isSucceeded = event.type === 'enter' && this.#isHolderDead && !this.#names.includes(event.writer);
@@ -47,8 +44,12 @@ export class Companions {
     if (hasLeft || isSucceeded) this.#dismiss().catch(() => {});
   }
 
+  #isInside(name: string): boolean {
+    return this.#options.watch.run.turns.isInside(name);
+  }
+
   get #isHolderDead(): boolean {
-    return this.#holder !== undefined && !this.#occupancy.has(this.#holder);
+    return this.#holder !== undefined && !this.#isInside(this.#holder);
   }
 
   /** Call after the last step. Lets another contender meet the permit of a dead holder first. */
@@ -65,12 +66,12 @@ export class Companions {
   /** Resolves when all are inside, or the holder has left. If neither happens in time, the step is recorded as missed. */
   async join(step: string, holder: string): Promise<void> {
     const { watch, log, signal } = this.#options;
-    if (this.#names.length === 0 || this.#holder !== undefined || !this.#occupancy.has(holder)) return;
+    if (this.#names.length === 0 || this.#holder !== undefined || !this.#isInside(holder)) return;
     this.#holder = holder;
     await this.#setExitGates('closed');
     if (this.#holder === holder) await this.#acquireGates.let(this.#names);
     const outside = (): string[] =>
-      this.#holder === holder && !this.#isHolderDead ? this.#names.filter((name) => !this.#occupancy.has(name)) : [];
+      this.#holder === holder && !this.#isHolderDead ? this.#names.filter((name) => !this.#isInside(name)) : [];
     const isFilled = (): boolean => outside().length === 0;
     if (!isFilled()) await unlessLate(watch.next(isFilled, FILL_LIMIT, signal), undefined, signal);
     if (!isFilled()) log.milestone(step, 'missed', `${list(outside())} got no permit beside ${holder}, so the semaphore was not full`);

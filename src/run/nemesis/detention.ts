@@ -40,8 +40,6 @@ export class Detention {
   readonly #holdObserver: HoldObserver;
   /** Their exit gates belong to `Companions`. */
   readonly #companions: readonly string[];
-  /** The contenders in the critical section. */
-  readonly #holders = new Set<string>();
   /** Contenders that held the lock already when a step for an `enter` was armed. Their exit gates close when they have left. */
   #previousHolders: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
   /** Resolves when the detained holder has been released. */
@@ -55,14 +53,11 @@ export class Detention {
 
   /** Call with every event. */
   see(event: HistoryEvent): void {
-    this.#holdObserver.see(event);
-    if (event.type === 'enter') this.#holders.add(event.writer);
+    this.#holdObserver.see(event, this.#options.watch.run.turns);
     if (event.type === 'exit') this.#exited(event.writer);
-    if (event.type === 'death') this.#holders.delete(event.contender);
   }
 
   #exited(contender: string): void {
-    this.#holders.delete(contender);
     if (!this.#previousHolders?.names.delete(contender)) return;
     // It may have died since, and then needs no gate.
     this.#close([contender], this.#previousHolders.atMost).catch(() => {});
@@ -73,7 +68,7 @@ export class Detention {
     const { when, detain } = step;
     if (!detain || when.on !== 'event') return; // only an event names the contender to detain
     const candidates = this.#candidatesOf(step);
-    const holders = when.type === 'enter' ? candidates.filter((name) => this.#holders.has(name)) : [];
+    const holders = when.type === 'enter' ? candidates.filter((name) => this.#options.watch.run.turns.isInside(name)) : [];
     this.#previousHolders = { names: new Set(holders), atMost: detain.atMost };
     await this.#close(
       candidates.filter((name) => !holders.includes(name)),

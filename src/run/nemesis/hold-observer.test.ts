@@ -1,6 +1,8 @@
 /** Whether a detained holder has tested the lock, event by event. */
 import { expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
+import { Turns } from '../../history/turns.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
 import { HoldObserver } from './hold-observer.ts';
 
@@ -8,11 +10,21 @@ const WORKLOAD: Workload = { contenders: 3, ttl: 1_000, hold: [1, 1], think: [1,
 const ANOTHER = 'another-exit';
 const C3 = 'exit of c3';
 
+class Observer extends HoldObserver {
+  readonly #turns = new Turns();
+  #lines = 0;
+
+  override see(event: HistoryEvent): void {
+    this.#turns.see(event, ++this.#lines);
+    super.see(event, this.#turns);
+  }
+}
+
 /** c1 holds the lock; then `tell` adds events. */
 const after = (tell: (story: HistoryBuilder) => unknown, workload = WORKLOAD): HoldObserver => {
   const story = new HistoryBuilder().turn('c1').turn('c2').acquireAndEnter('c1');
   tell(story);
-  const observer = new HoldObserver(workload);
+  const observer = new Observer(workload);
   for (const event of story.events) observer.see(event);
   return observer;
 };
@@ -90,7 +102,7 @@ it('stays no longer than anybody else can come', () => {
 });
 
 it('until a step is done: in vain where it had gone on before, also if it is inside again', () => {
-  const observer = new HoldObserver(WORKLOAD);
+  const observer = new Observer(WORKLOAD);
   const story = new HistoryBuilder().acquireAndEnter('c1');
   const see = (): void => {
     for (const event of story.events.splice(0)) observer.see(event);
@@ -105,7 +117,7 @@ it('until a step is done: in vain where it had gone on before, also if it is ins
 
 it('judges the hold that was detained, even if the holder has entered again since', () => {
   const story = new HistoryBuilder().acquireAndEnter('c1');
-  const observer = new HoldObserver(WORKLOAD);
+  const observer = new Observer(WORKLOAD);
   const { length } = story.events;
   for (const event of story.events) observer.see(event);
   observer.detain('c1');

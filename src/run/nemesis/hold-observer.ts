@@ -3,7 +3,8 @@
  * another contender entered too, or a server answered one. If its exit gate opens before that, the hold has tested nothing.
  * A holder that leaves by itself or dies is not reported here: the checks judge it.
  */
-import { Occupancy } from '../../history/occupancy.ts';
+import type { Turns } from '../../history/turns.ts';
+import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { askerNames, type Detain, isContenderName, type Workload } from '../../model/scenario.ts';
 
@@ -34,22 +35,21 @@ export class HoldObserver {
   /** Contenders that wait at the acquire gate, since their role allows no more attempts. */
   readonly #outOfAttempts = new Set<string>();
 
-  readonly #occupancy: Occupancy;
+  readonly #contract: Contract;
   /** The contract allows others beside a holder. Their grants and exits test nothing, unless they entered without room. */
   readonly #allowsCompany: boolean;
 
   constructor(workload: Workload) {
     this.#workload = workload;
-    this.#occupancy = new Occupancy(workload.contract);
+    this.#contract = workload.contract ?? MUTEX;
     this.#allowsCompany = Boolean(workload.contract?.permits ?? workload.contract?.readWrite);
   }
 
-  /** Must be called with every event of the history, in order. */
-  see(event: HistoryEvent): void {
-    this.#occupancy.see(event);
+  /** Must be called with every event of the history, in order. `turns` must have that event already. */
+  see(event: HistoryEvent, turns: Turns): void {
     switch (event.type) {
       case 'enter':
-        this.#entered(event);
+        this.#entered(event, turns);
         break;
       case 'exit':
         this.#end(event.writer, 'left');
@@ -71,13 +71,13 @@ export class HoldObserver {
         break;
       case 'ok':
       case 'fail':
-        this.#answer(event);
+        this.#answer(event, turns);
         break;
     }
   }
 
-  #entered({ writer: contender, shared }: EventOf<'enter'>): void {
-    const blockers = this.#occupancy.blockersOf(contender, { shared }).map(({ name }) => name);
+  #entered({ writer: contender, shared }: EventOf<'enter'>, turns: Turns): void {
+    const blockers = turns.blockersOf(contender, this.#contract, { shared }).map(({ asker }) => asker);
     const otherHolds = [...this.#holds].filter(([name, { end }]) => blockers.includes(name) && end === undefined);
     for (const [, hold] of otherHolds) hold.overlapped.add(contender);
     const overlapped = new Set(otherHolds.map(([name]) => name));
@@ -117,9 +117,9 @@ export class HoldObserver {
     if (phase === 'proved' || phase === 'heal') for (const hold of this.#openHolds()) hold.answered.clear();
   }
 
-  #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>): void {
+  #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>, turns: Turns): void {
     if (f !== 'acquire' || this.#askedSinceFault?.has(writer) === false) return;
-    if (this.#allowsCompany && (type === 'ok' || !this.#occupancy.isFull)) return;
+    if (this.#allowsCompany && (type === 'ok' || !turns.isFull(this.#contract))) return;
     // No list of answers: the lock does not report them, but some server must have answered.
     if (answers.length > 0 && !answers.some(({ said }) => said === 'granted' || said === 'refused')) return;
     for (const hold of this.#openHolds(writer)) hold.answered.add(writer);

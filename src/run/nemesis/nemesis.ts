@@ -5,7 +5,8 @@
  * A step may detain a holder: that contender stays in the critical section, so that the fault hits a lock in use.
  */
 
-import { RunPeriods } from '../../history/run-periods.ts';
+import type { Entries } from '../../history/entries.ts';
+import { grantingNodes } from '../../history/grant.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
@@ -24,7 +25,7 @@ import { AcquireGates } from './acquire-gates.ts';
 import { Companions } from './companions.ts';
 import { type Detainer, Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
-import { LateFaults } from './late-faults.ts';
+import { whyLate } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { Promotions } from './promotions.ts';
 import { Trials } from './trial/trials.ts';
@@ -33,6 +34,9 @@ import { unlessLate } from './unless-late.ts';
 import type { Watch } from './watch.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
+/** `event`: what triggered the step. Absent if it begins at a time, or without its trigger. `missed`: the story ends here. */
+type StepStart = { readonly kind: 'begins'; readonly event?: HistoryEvent | undefined } | { readonly kind: 'missed' };
+
 type HealStep = Extract<Step, { readonly heal: unknown }>;
 
 export interface NemesisOptions {
@@ -44,6 +48,8 @@ export interface NemesisOptions {
   readonly contenders: ContenderControl;
   readonly tap: TapControl;
   readonly watch: Watch;
+  /** What the servers store. The `watch` of a service shows only a part of the history. */
+  readonly entries: Entries;
   /** Replaces the exit gates of the contenders. */
   readonly detainer?: Detainer;
   readonly log: NemesisLog;
@@ -80,10 +86,7 @@ export class Nemesis {
   #triggeredBy: string | undefined;
   /** The key of that event. */
   #heldKey: string | undefined;
-  /** Nodes that granted each contender's latest acquire. */
-  readonly #votes = new Map<string, readonly string[]>();
   readonly #earlyExits: HistoryEvent[] = [];
-  readonly #lateFaults = new LateFaults();
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
@@ -151,7 +154,6 @@ export class Nemesis {
     this.#acquireGates.see(event);
     this.#detention.see?.(event);
     this.#companions.see(event);
-    this.#lateFaults.see(event);
     this.#trials?.see(event);
     // A service does not enter before its reply has come, so its key counts too.
     if (event.type === 'enter' || (this.#options.begin.witness && event.type === 'change' && event.what === 'created')) this.#enters += 1;
@@ -163,8 +165,6 @@ export class Nemesis {
     if (event.type !== 'ok' || event.f !== 'acquire') return;
     this.#refusals = 0;
     this.#hasWaited = false;
-    const granted = (event.answers ?? []).filter(({ said }) => said === 'granted').map(({ node }) => node);
-    this.#votes.set(event.writer, granted);
   }
 
   get #faultContext(): FaultContext {
@@ -177,7 +177,7 @@ export class Nemesis {
       random,
       signal,
       holder: this.#triggeredBy,
-      votesOf: (contender) => this.#votes.get(contender) ?? [],
+      votesOf: (contender) => grantingNodes(watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? { answers: [] }),
       activeEffects: this.#activeEffects,
       next: (wanted, limit) => watch.next(wanted, limit, signal),
     };
@@ -185,8 +185,9 @@ export class Nemesis {
 
   /** Runs a step, and arms the next. */
   async #step(step: Step, next: Step | undefined, start: Nanos): Promise<boolean> {
-    const trigger = await this.#awaitTrigger(step, start);
-    if (trigger === 'missed') return false;
+    const outcome = await this.#awaitTrigger(step, start);
+    if (outcome.kind === 'missed') return false;
+    const trigger = outcome.event;
     if (trigger) {
       this.#triggeredBy = processOf(trigger.writer);
       this.#heldKey = 'key' in trigger ? trigger.key : undefined;
@@ -205,9 +206,8 @@ export class Nemesis {
     return done;
   }
 
-  /** @returns the event that triggered the step; undefined if the step begins without an event; `missed` if the story ends here */
-  async #awaitTrigger(step: Step, start: Nanos): Promise<HistoryEvent | undefined | 'missed'> {
-    const { log, onWait, signal, watch, story, key, begin } = this.#options;
+  async #awaitTrigger(step: Step, start: Nanos): Promise<StepStart> {
+    const { log, onWait, signal, watch, story, key } = this.#options;
     onWait(step);
     const context = {
       ...this.#faultContext,
@@ -216,7 +216,7 @@ export class Nemesis {
       heldKey: this.#heldKey,
       askers: askerNames(story.workload),
       start,
-      periods: begin.contract?.oncePer && new RunPeriods(begin.contract.oncePer, begin),
+      periods: watch.run.holds.periods,
       ttl: story.workload.ttl,
       earlyExits: this.#earlyExits,
       atGate: this.#acquireGates.waiting,
@@ -228,32 +228,35 @@ export class Nemesis {
     this.#detention.stopClosingGates?.();
     if (trigger === 'late') return this.#withoutTrigger(step, this.#enters > entersBefore);
     log.milestone(step.name, 'triggered', trigger ? `${trigger.writer} ${trigger.type}` : 'its moment had come');
-    return trigger;
+    return { kind: 'begins', event: trigger };
   }
 
   /**
-   * The trigger has not come. The step begins all the same if it is `refusable` and the lock refused, or if it has `atLatest`. Otherwise it is missed.
-   * @throws UsageError if that shows that the story does not fit the lock (`leftOut`)
+   * The trigger has not come in time. That has one of four outcomes:
+   * - The step is `refusable`, and the lock refused everybody: it begins without a holder.
+   * - The step has `atLatest`: it begins now.
+   * - The step has `leftOut`: the story does not fit the lock. A `UsageError` makes the run a skip.
+   * - Otherwise the step is missed, and the run proves nothing.
    */
-  async #withoutTrigger(step: Step, wasGranted: boolean): Promise<undefined | 'missed'> {
+  async #withoutTrigger(step: Step, wasGranted: boolean): Promise<StepStart> {
     const { log } = this.#options;
     const refusal = this.#refusalIn(step);
     if (refusal !== undefined) {
       log.milestone(step.name, 'refused', refusal);
       await this.#detention.releaseAll();
-      return undefined;
+      return { kind: 'begins' };
     }
     if (step.atLatest !== undefined) {
       log.milestone(step.name, 'triggered', `${step.atLatest} ms had passed`);
       await this.#detention.cancel?.(step);
-      return undefined;
+      return { kind: 'begins' };
     }
     const key = step.when.on === 'key' ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}` : '';
     log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms${key}`);
     // On a busy machine, a key may come and go between two looks. That says nothing about the lock.
     const isKeyOverlooked = step.when.on === 'key' && wasGranted;
     if (step.leftOut !== undefined && !isKeyOverlooked) throw new UsageError(step.leftOut);
-    return 'missed';
+    return { kind: 'missed' };
   }
 
   /** In words, if the step's trigger has not come because the lock let nobody in. */
@@ -268,7 +271,7 @@ export class Nemesis {
   async #act(step: Step, limit: Millis, checkHolderIsInside: () => void, trigger: HistoryEvent | undefined): Promise<boolean> {
     if ('inject' in step) {
       const injectedAt = await this.#inject(step, checkFault(step.inject), limit, checkHolderIsInside);
-      const lateness = injectedAt !== undefined && trigger && this.#lateFaults.whyLate(step, trigger, injectedAt);
+      const lateness = injectedAt !== undefined && trigger && whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
       if (lateness) this.#options.log.milestone(step.name, 'missed', lateness);
       if (injectedAt !== undefined && step.for !== undefined) this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
       return injectedAt !== undefined;

@@ -60,3 +60,16 @@ it('stops listening after its limit, and when it is aborted', async () => {
   write(2);
   expect(lookedAt).toEqual([1]);
 });
+
+it('keeps the order of the file if a listener looks for new lines', () => {
+  const seen: number[] = [];
+  watch.onEvent(({ at }) => {
+    seen.push(at);
+    if (at === 1) write(3);
+  });
+  write(1, 2);
+  expect([seen, watch.run.turns.held.map(({ entered }) => entered.at)]).toEqual([
+    [1, 2, 3],
+    [1, 2, 3],
+  ]);
+});

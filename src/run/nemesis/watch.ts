@@ -1,7 +1,8 @@
-/** Waits for events of the history while it is being written. Their order is that of the file. */
+/** Follows the history while it is being written: it keeps the record of the run up to date, and waits for events in the order of the file. */
+import { RunState } from '../../history/run-state.ts';
 import { TAP } from '../../model/conversation.ts';
 import { TooLateError } from '../../model/errors.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
 type Listener = (event: HistoryEvent) => void;
@@ -10,21 +11,29 @@ type Listener = (event: HistoryEvent) => void;
 const KEPT_EVENTS = 50_000;
 
 export class Watch {
+  /** The record that the judge will build from the same lines. It has each line before any listener does. */
+  readonly run: RunState;
+  #lines = 0;
   readonly #read: () => HistoryEvent[];
   readonly #listeners = new Set<Listener>();
+  /** The next event is the last. A listener may call `look`, and that call must go on in the order of the file. */
+  #unread: HistoryEvent[] = [];
   #sinceMark: HistoryEvent[] = [];
 
   /** `read` returns the events that were written since its last call. */
-  constructor(read: () => HistoryEvent[]) {
+  constructor(read: () => HistoryEvent[], begin?: Begin) {
     this.#read = read;
+    this.run = new RunState(begin);
   }
 
   /** Reads new events. Must be called whenever a writer reports that it has written. */
   look(): void {
-    for (const event of this.#read()) {
+    this.#unread = this.#read().toReversed().concat(this.#unread);
+    for (let event = this.#unread.pop(); event; event = this.#unread.pop()) {
       if (this.#sinceMark.length >= 2 * KEPT_EVENTS)
         this.#sinceMark = this.#sinceMark.filter(({ writer }) => writer !== TAP).slice(-KEPT_EVENTS);
       this.#sinceMark.push(event);
+      this.run.observe(event, ++this.#lines);
       for (const listener of this.#listeners) listener(event);
     }
   }

@@ -6,7 +6,6 @@
  */
 
 import { expiryOf } from '../../history/entries.ts';
-import { RunState } from '../../history/run-state.ts';
 import { namesKey } from '../../model/conversation.ts';
 import { pause, until, within } from '../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../model/event.ts';
@@ -44,11 +43,9 @@ export interface SteeringOptions {
 
 export class Steering implements Disposable {
   readonly #options: SteeringOptions;
-  readonly #run: RunState;
-  #lines = 0;
   readonly #unread: HistoryEvent[] = [];
   /** The history as the nemesis sees it. */
-  readonly watch = new Watch(() => this.#unread.splice(0));
+  readonly watch: Watch;
   /** The key that the story is about. */
   key: string;
   readonly #traps = new Map<string, Trap>();
@@ -65,8 +62,8 @@ export class Steering implements Disposable {
 
   constructor(options: SteeringOptions) {
     this.#options = options;
+    this.watch = new Watch(() => this.#unread.splice(0), options.begin);
     this.key = options.service.busiestKey ?? '';
-    this.#run = new RunState(options.begin);
     options.history.watch.onEvent((event) => this.#see(event));
   }
 
@@ -134,7 +131,6 @@ export class Steering implements Disposable {
   }
 
   #see(event: HistoryEvent): void {
-    this.#run.observe(event, ++this.#lines);
     if (this.#options.withholdsGrants) this.#followWithheldGrants(event);
     if (event.type === 'enter') {
       if (event.key === this.key) void this.#entered(event);
@@ -233,7 +229,7 @@ export class Steering implements Disposable {
     const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
     const now = history.clock.now();
     const keys = witness.holds.of(copy).map(({ key }) => key);
-    const ends = this.#run.entries.open.filter(({ owner, key }) => owner === copy && keys.includes(key)).map(expiryOf);
+    const ends = history.watch.run.entries.open.filter(({ owner, key }) => owner === copy && keys.includes(key)).map(expiryOf);
     const left = Math.min(lease, ...ends.filter((end) => end > now).map((end) => millis(end - now)));
     // A holder that renews needs only the time for that.
     return Number.isFinite(lease) ? left - SPARE_LEASE * lease - (begin.renewed ? SPARE_LEASE * lease : usualHold) : left;

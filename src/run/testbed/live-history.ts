@@ -2,6 +2,7 @@
 import { Tail } from '../../history/tail.ts';
 import { WorkLog } from '../../history/work-log.ts';
 import { HistoryWriter } from '../../history/writer.ts';
+import type { Begin } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { unlessLate } from '../nemesis/unless-late.ts';
 import { Watch } from '../nemesis/watch.ts';
@@ -23,12 +24,12 @@ export class LiveHistory implements Disposable {
   readonly #tail: Tail;
   readonly #work: WorkLog | undefined;
 
-  constructor({ file, clock, workLog, isReentrant }: LiveHistoryOptions) {
+  constructor({ file, clock, workLog, isReentrant }: LiveHistoryOptions, begin?: Begin) {
     this.file = file;
     this.clock = clock;
     this.writer = this.writerOf('conductor');
     this.#tail = new Tail(file);
-    this.watch = new Watch(() => this.#tail.read());
+    this.watch = new Watch(() => this.#tail.read(), begin);
     if (workLog === undefined) return;
     const work = new WorkLog({ file: workLog, history: file, clock, isReentrant, onLines: () => this.watch.look() });
     this.#work = work;

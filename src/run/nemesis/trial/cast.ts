@@ -1,5 +1,5 @@
 /** Directs each contender by its gates, one move at a time, and knows from the history what it is doing. */
-import type { ChangeLine } from '../../../model/conversation.ts';
+import type { Entries } from '../../../history/entries.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -15,19 +15,19 @@ export class Cast {
   lastHold: string | undefined;
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
+  readonly #entries: Entries;
   readonly #signal: AbortSignal;
   #waits = new AbortController();
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
-  readonly #wishes = new Map<string, 'once' | 'until-inside'>();
-  /** The lines that created the entries on the servers, by node and name. */
-  readonly #entries = new Map<string, ChangeLine>();
+  readonly #openGates = new Map<string, 'once' | 'until-inside'>();
   /** How often each contender has entered, renewed its lock or session during a hold, and sent a request about the lock. */
   readonly #counts = { enters: new Map<string, number>(), renewals: new Map<string, number>(), requests: new Map<string, number>() };
 
-  constructor(contenders: ContenderControl, watch: Watch, signal: AbortSignal) {
+  constructor(contenders: ContenderControl, watch: Watch, entries: Entries, signal: AbortSignal) {
     this.#contenders = contenders;
     this.#watch = watch;
+    this.#entries = entries;
     this.#signal = signal;
   }
 
@@ -45,13 +45,13 @@ export class Cast {
       case 'invoke':
         if (event.f !== 'acquire') return;
         this.#activities.set(writer, 'asking');
-        if (this.#wishes.get(writer) === 'once') this.#grantWish(writer);
+        if (this.#openGates.get(writer) === 'once') this.#closeGate(writer);
         return;
       case 'enter':
         this.#activities.set(writer, 'inside');
         this.lastHold = writer;
         this.#count('enters', processOf(writer));
-        if (this.#wishes.has(writer)) this.#grantWish(writer);
+        if (this.#openGates.has(writer)) this.#closeGate(writer);
         return;
       case 'exit':
         return void this.#activities.set(writer, 'busy');
@@ -66,21 +66,13 @@ export class Cast {
         if (event.topic === 'heartbeat' && this.#holdsBySession(event.by)) this.#count('renewals', event.by);
         return;
       case 'change':
-        this.#changed(event);
+        if ((event.what === 'renewed' || event.what === 'overwritten') && !event.replicated && event.by && this.is(event.by, 'inside'))
+          this.#count('renewals', event.by);
     }
   }
 
   #holdsBySession(name: string): boolean {
-    return this.is(name, 'inside') && [...this.#entries.values()].some(({ by, ephemeral }) => by === name && ephemeral);
-  }
-
-  #changed(change: ChangeLine): void {
-    const { node, key, entry, what, by, replicated } = change;
-    const id = JSON.stringify([node, key, entry]);
-    if (replicated) return;
-    if (what === 'created') this.#entries.set(id, change);
-    else if (what !== 'renewed' && what !== 'overwritten') this.#entries.delete(id);
-    else if (by !== undefined && this.is(by, 'inside')) this.#count('renewals', by);
+    return this.is(name, 'inside') && this.#entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
   }
 
   #count(what: 'enters' | 'renewals' | 'requests', name: string): void {
@@ -93,8 +85,8 @@ export class Cast {
     return name === undefined ? [...counts.values()].reduce((sum, count) => sum + count, 0) : (counts.get(name) ?? 0);
   }
 
-  #grantWish(name: string): void {
-    this.#wishes.delete(name);
+  #closeGate(name: string): void {
+    this.#openGates.delete(name);
     // It may have died since, and its next incarnation finds the gate closed.
     this.#contenders.gate(name, 'acquire', 'closed').catch(() => {});
   }
@@ -104,18 +96,18 @@ export class Cast {
   }
 
   wantsLock(name: string): boolean {
-    return this.#wishes.has(name) || this.is(name, 'asking');
+    return this.#openGates.has(name) || this.is(name, 'asking');
   }
 
   hasEntry(name: string): boolean {
-    return [...this.#entries.values()].some(({ by }) => by === processOf(name));
+    return this.#entries.open.some(({ owner }) => owner === processOf(name));
   }
 
   /** Lets it ask for the lock. Once inside, it stays until `leave`. */
-  async ask(name: string, wish: 'once' | 'until-inside' = 'until-inside'): Promise<void> {
+  async ask(name: string, duration: 'once' | 'until-inside' = 'until-inside'): Promise<void> {
     if (this.is(name, 'inside')) return;
     await this.#contenders.gate(name, 'exit', 'closed');
-    this.#wishes.set(name, wish);
+    this.#openGates.set(name, duration);
     await this.#contenders.gate(name, 'acquire', 'open');
   }
 
@@ -126,7 +118,7 @@ export class Cast {
 
   /** It begins no further attempt. */
   keep(name: string): Promise<void> {
-    this.#wishes.delete(name);
+    this.#openGates.delete(name);
     return this.#contenders.gate(name, 'acquire', 'closed');
   }
 
