@@ -1,6 +1,7 @@
 /** Joins the lines about a fault's phases (inject, proved, heal, healed) into one span of time. */
 
 import type { EventOf } from '../model/event.ts';
+import { effectsOf } from '../model/fault-kinds.ts';
 import { processOf } from '../model/life.ts';
 import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
@@ -97,6 +98,13 @@ export class FaultSpans {
         ? sourceOf(target) === process || !isContenderName(sourceOf(target))
         : target === process || (reach === 'links' && linksOf(process, this.#nodes).includes(target));
     return this.all.filter(({ targets, injectAt, healedAt }) => injectAt <= to && healedAt >= from && targets.some(isWithinReach));
+  }
+
+  /** Whether a fault moved the clock of a server, or of this contender. A time in a key's value then does not say when its lease ended. */
+  movedClockFor(contender: string, from: Nanos, to: Nanos): boolean {
+    return this.disturbing(contender, 'servers', from, to).some(
+      ({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock,
+    );
   }
 
   /** @returns the fault that this line is about */

@@ -10,8 +10,9 @@ export interface Theft {
   /** The grant that the key belonged to. */
   readonly owner: Grant;
   readonly node: string;
-  /** The thief, as `contender#incarnation`. */
-  readonly by: string;
+  readonly thief: string;
+  /** The request was an extension, and no release. */
+  readonly extended: boolean;
   readonly at: Nanos;
   readonly line: number;
 }
@@ -28,7 +29,7 @@ export interface LeaseExtension {
   answers: readonly NodeAnswer[];
 }
 
-/** A successful acquire. */
+/** A successful acquire. Only holds.ts writes to it. */
 export interface Grant {
   readonly contender: string;
   readonly incarnation: number;

@@ -13,7 +13,9 @@ const changes = (story: HistoryBuilder, ttl: number | undefined = 10_000): reado
   return events.flatMap((event, index) => run.observe(event, index + 1) ?? []);
 };
 const thefts = (story: HistoryBuilder): readonly string[] =>
-  changes(story).flatMap(({ stolen = [] }) => stolen.map(({ owner, by, node }) => `${by} took ${owner.contender}'s on ${node}`));
+  changes(story)
+    .flatMap(({ granted }) => granted?.thefts ?? [])
+    .map(({ owner, thief, node }) => `${thief} took ${owner.contender}'s on ${node}`);
 
 /** A release with this answer from each node. */
 const releases = (story: HistoryBuilder, who: string, said: NodeAnswer['said'], nodes: readonly string[] = NODES): HistoryBuilder => {
@@ -29,7 +31,7 @@ describe('the owner of a key', () => {
     expect(thefts(releases(story, 'c1', '1'))).toEqual([]);
     const robbed = new HistoryBuilder().acquire('c1', { nodes: NODES });
     for (let other = 0; other < 300; other += 1) robbed.turn('c3', `lock:${other}`);
-    expect(thefts(releases(robbed, 'c2', '1'))).toEqual(["c2#1 took c1's on redis-1"]);
+    expect(thefts(releases(robbed, 'c2', '1'))).toEqual(["c2 took c1's on redis-1"]);
   });
 });
 
@@ -43,7 +45,7 @@ describe('the owner of a key on a node', () => {
     const op = story.invoke('c2', 'acquire');
     const answers = [...saying(story, 'granted', ['redis-1']), ...saying(story, 'refused', ['redis-2'])];
     story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held by another', answers });
-    expect(thefts(releases(story, 'c2', '1', TWO))).toEqual(["c2#1 took c1's on redis-2"]);
+    expect(thefts(releases(story, 'c2', '1', TWO))).toEqual(["c2 took c1's on redis-2"]);
   });
 
   it('goes by the times of the answers, not by the order of the lines', () => {
@@ -59,7 +61,7 @@ describe('the owner of a key on a node', () => {
     const op = story.invoke('c1', 'extend');
     const answers = [...saying(story, '1', ['redis-1']), ...saying(story, 'timeout', ['redis-2'])];
     story.line('c1', { type: 'ok', op, f: 'extend', key: KEY, answers }).wait(5_000);
-    expect(thefts(releases(story, 'c2', '1', TWO))).toEqual(["c2#1 took c1's on redis-1"]);
+    expect(thefts(releases(story, 'c2', '1', TWO))).toEqual(["c2 took c1's on redis-1"]);
   });
 });
 

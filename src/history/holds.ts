@@ -42,7 +42,6 @@ export interface HoldChange {
   readonly granted?: Grant;
   readonly opened?: Hold;
   readonly closed?: readonly Hold[];
-  readonly stolen?: readonly Theft[];
 }
 
 interface ContenderState {
@@ -86,6 +85,8 @@ export class Holds {
   readonly all: Hold[] = [];
   /** In the order of their `ok` lines. */
   readonly grants: Grant[] = [];
+  /** In the order of their lines. */
+  readonly thefts: Theft[] = [];
   /** Undefined if grants do not expire. */
   readonly #ttl: Millis | undefined;
   readonly #contenders = new Map<string, ContenderState>();
@@ -120,6 +121,11 @@ export class Holds {
   /** The open holds of a key. */
   open(key: string): readonly Hold[] {
     return this.#keys.get(key)?.open ?? NONE;
+  }
+
+  /** The latest grant of this key to the writer of the line. */
+  latestGrantOf({ writer, incarnation, key }: Outcome): Grant | undefined {
+    return this.#contenders.get(incarnationName(writer, incarnation))?.latestGrants.get(key);
   }
 
   /** The open holds that the contract forbids beside this one. */
@@ -264,26 +270,21 @@ export class Holds {
   #outcome(state: ContenderState, event: Outcome, line: number): HoldChange | undefined {
     const invoked = state.pending.end(event);
     this.endedOperation = invoked;
-    switch (event.f) {
-      case 'acquire':
-        if (event.type === 'ok') {
-          const granted = this.#granted(state, event, invoked, line);
-          state.acquiringSince = undefined;
-          return { granted };
-        }
-        if (event.type === 'info') state.uncertainAttempt = event;
-        else if (!event.waits) state.acquiringSince = undefined;
-        this.#keys.get(event.key)?.owners.attempted(event);
-        return undefined;
-      case 'extend':
-        this.#extended(state, event);
-        return this.#theftsBy(state, event, invoked, line);
-      case 'release':
-        this.#released(state, event);
-        return this.#theftsBy(state, event, invoked, line);
-      default:
-        return undefined;
+    if (event.f === 'acquire') {
+      if (event.type === 'ok') {
+        const granted = this.#granted(state, event, invoked, line);
+        state.acquiringSince = undefined;
+        return { granted };
+      }
+      if (event.type === 'info') state.uncertainAttempt = event;
+      else if (!event.waits) state.acquiringSince = undefined;
+      this.#keys.get(event.key)?.owners.attempted(event);
+    } else if (event.f === 'extend' || event.f === 'release') {
+      if (event.f === 'extend') this.#extended(state, event);
+      else this.#released(state, event);
+      this.#findThefts(state, event, invoked, line);
     }
+    return undefined;
   }
 
   #granted(state: ContenderState, event: EventOf<'ok'>, invoked: InvokedOperation | undefined, line: number): Grant {
@@ -357,13 +358,13 @@ export class Holds {
     if (state.holds.has(key)) grant.leaseEnd = Math.min(grant.leaseEnd, at);
   }
 
-  #theftsBy(state: ContenderState, event: Outcome, invoked: InvokedOperation | undefined, line: number): HoldChange | undefined {
+  #findThefts(state: ContenderState, event: Outcome, invoked: InvokedOperation | undefined, line: number): void {
     // A key with several holders has no one owner to steal it from.
     const owners = hasOneHolder(this.#contract) ? this.#keys.get(event.key)?.owners : undefined;
     const stolen =
       invoked && event.answers && owners && event.key !== state.unownedKey ? owners.stolenBy(event, invoked.event.at, line) : [];
     for (const theft of stolen) theft.owner.thefts.push(theft);
-    return stolen.length > 0 ? { stolen } : undefined;
+    this.thefts.push(...stolen);
   }
 
   /** Programs report their own `enter` and `exit`, and nothing else. */

@@ -35,14 +35,13 @@ export interface LockModel {
   readonly renews: boolean;
 }
 
-const isMeasured = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
-
-const hasSessions = (begin: Begin): boolean => !isMeasured(begin) && !isRedis(begin);
+/** A stated session may be an estimate, from the time that the next holder took. It is certain only for a shared key on servers that we know. */
+const mayBeEstimate = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
 
 /** Consul honours a session for twice its length, and a new leader of ZooKeeper starts it anew. */
 const outlivesOwner = (begin: Begin): Millis => {
   const { ttl, session, unseen, lockDelay, topology } = begin;
-  if (session === undefined || (unseen && !hasSessions(begin))) return ttl ?? session ?? 0;
+  if (session === undefined || (unseen && (mayBeEstimate(begin) || isRedis(begin)))) return ttl ?? session ?? 0;
   return session + Math.max(session, lockDelay ?? session + (arrangementOf(topology)?.lockDelay ?? 0));
 };
 
@@ -51,7 +50,7 @@ const inNanos = (length: Millis | undefined): Nanos | undefined => (length === u
 const earliestExpiryOf = (begin: Begin): Nanos =>
   begin.application
     ? nanos(certainLeaseOf({ ...begin.application, lease: begin.session }))
-    : (isMeasured(begin) ? leastRemaining : nearlyAll)(nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY));
+    : (mayBeEstimate(begin) ? leastRemaining : nearlyAll)(nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY));
 
 export const lockModelOf = (begin: Begin): LockModel => ({
   evidence: begin.work ? 'self-driven' : begin.unseen ? 'unseen' : 'grants',

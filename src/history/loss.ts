@@ -83,10 +83,7 @@ type EntryEnd = Pick<Loss, 'at' | 'line' | 'how'>;
 const endOf = (entry: Entry, { lock, faults }: RunState): EntryEnd | undefined => {
   const { ended, owner = '', from, to, created } = entry;
   const line = ended?.line ?? lastWrite(entry, to).line;
-  // With a moved clock, a time in the value does not say when the lease ended.
-  const isClockMoved = faults
-    .disturbing(ended?.by ?? owner, 'servers', from, to)
-    .some(({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock);
+  const isClockMoved = faults.movedClockFor(ended?.by ?? owner, from, to);
   const storedEnd = storedEndOf(entry);
   if (!isClockMoved && storedEnd !== undefined && storedEnd <= to + (ended ? CLOCK_ERROR : 0))
     return { at: Math.min(storedEnd, to), line, how: 'lapsed' };

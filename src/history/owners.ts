@@ -1,6 +1,6 @@
-/** Tracks the owner of the key on each node from the nodes' answers, and finds contenders that removed or extended another's key. */
+/** Finds contenders that removed or extended another's key, from the nodes' answers alone. So it also works where nothing watches the servers. */
 import type { EventOf, Outcome } from '../model/event.ts';
-import { incarnationOf, processOf } from '../model/life.ts';
+import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant, Theft } from './grant.ts';
 
@@ -76,7 +76,7 @@ export class Owners {
       const leaseEnd = leaseEndOn(node, owner, this.#sharesKey);
       const heldThroughout = grantedAt < sentAt && leaseEnd > at && (owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at;
       if (!heldThroughout || this.#wasDeletedByOthers(event, sentAt)) continue;
-      stolen.push({ owner, node, by: incarnationOf(event), at, line });
+      stolen.push({ owner, node, thief: event.writer, extended: event.f === 'extend', at, line });
     }
     return stolen;
   }

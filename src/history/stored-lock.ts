@@ -2,7 +2,8 @@
  * Decodes what a lock stores: whose it is, and until when. So a record may stay when it is free, and may carry its lease in its value.
  * A record is a set of named fields: a row, a hash, a Kubernetes Lease, or a JSON object in a string. Any other value is one field without a name.
  */
-import type { Millis } from '../model/time.ts';
+import { type Millis, millis } from '../model/time.ts';
+import { RECORDING_LAG } from '../model/tolerances.ts';
 import { parseObject } from './parse-object.ts';
 
 export type StoredFields = Readonly<Record<string, unknown>>;
@@ -36,8 +37,6 @@ const ISO_TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(?:Z|[+-]\d\d:\d\d)/g
 
 /** A number that is further from the present is no time of a lock. */
 const FURTHEST: Millis = 3_600_000;
-/** Unless its name says so, a nearer time is no end of a lease. It is the time of the grant, perhaps rounded up. */
-const NEAREST_END: Millis = 1_500;
 /** A time to live only cleans up if it is so many times as long as the lease in the value. */
 const CLEAN_UP = 1.5;
 
@@ -51,6 +50,9 @@ const timesIn = (text: string, now: number): StoredTime[] =>
     })),
     ...[...text.matchAll(ISO_TIME)].map(([time, fraction]) => ({ ahead: Date.parse(time) - now, isWholeSeconds: fraction === undefined })),
   ].filter(({ ahead }) => Math.abs(ahead) <= FURTHEST);
+
+/** Whole seconds may have been rounded up. */
+export const certainlyAhead = ({ ahead, isWholeSeconds }: StoredTime): Millis => ahead - (isWholeSeconds ? 1_000 : 0);
 
 export const fieldsOf = (value: string): StoredFields =>
   (value.startsWith('{') && (parseObject(value) as StoredFields | undefined)) || { '': value };
@@ -76,7 +78,8 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   return {
     owner: named.flatMap((field) => (isChanging(field) ? [field.name] : [field.name, field.text])).join(' '),
     isFree: marks.length > 0 && marks.every((text) => text === ''),
-    end: stated.find(({ ahead }) => ahead > 0) ?? times.find(({ ahead }) => ahead >= NEAREST_END),
+    // Unless its name says so, a time is no end if it may be that of the grant.
+    end: stated.find(({ ahead }) => ahead > 0) ?? times.find((time) => certainlyAhead(time) > millis(RECORDING_LAG)),
     isDated: times.length > 0,
   };
 };

@@ -6,7 +6,7 @@ import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Hold } from './grant.ts';
 import { SpanIndex } from './span-index.ts';
-import { type Moment, NEVER } from './time-span.ts';
+import { type Moment, NEVER, type TimeSpan } from './time-span.ts';
 
 export interface Turn {
   readonly asker: string;
@@ -20,6 +20,8 @@ export interface Turn {
   entered?: Moment;
   /** The holder is a reader. */
   shared?: boolean | undefined;
+  /** When the test kept the holder inside, at its exit gate. */
+  detained?: TimeSpan;
   /** The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its line was read late. */
   exited?: Moment & { readonly how: 'done' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined };
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
@@ -53,6 +55,8 @@ interface AskerLine {
 export class Turns {
   /** In the order of their first lines. */
   readonly all: Turn[] = [];
+  /** Some holder has tried to extend its lease. */
+  hasExtensions = false;
   /** By asker, then by key. */
   readonly #open = new Map<string, Map<string, Turn>>();
   readonly #byProcess = new SpanIndex<Turn>();
@@ -122,6 +126,7 @@ export class Turns {
 
   #invoked(event: EventOf<'invoke'>, line: number): void {
     const turn = this.#turnOf(event);
+    this.hasExtensions ||= event.f === 'extend';
     if (turn && event.f === 'extend' && !event.seen && !event.reported) turn.isExtendedOnDemand = true;
     if (event.f === 'acquire' && (!turn || turn.entered)) this.#begin(event, { at: event.at, line });
   }
@@ -150,9 +155,13 @@ export class Turns {
     if (!turn.asked || event.left) this.#end(event);
   }
 
-  /** An acquire with an unknown outcome may still lead to an `enter`. A gate shows that it has not. */
-  #cameToGate({ writer, gate, at }: EventOf<'gate'>): void {
-    if (gate === 'acquire') for (const key of this.#open.get(writer)?.keys() ?? []) this.#end({ writer, key, at });
+  #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {
+    for (const turn of this.#open.get(writer)?.values() ?? []) {
+      // An acquire with an unknown outcome may still lead to an `enter`. The acquire gate shows that it has not.
+      if (gate === 'acquire') this.#end({ writer, key: turn.key, at });
+      else if (state === 'waiting') turn.detained = { from: at, to: NEVER };
+      else if (turn.detained) turn.detained = { ...turn.detained, to: at };
+    }
   }
 
   #died({ contender, at }: EventOf<'kill' | 'death'>, line: number): void {

@@ -46,16 +46,7 @@ const readersOf = (begin: Begin | undefined) => {
   const narrator = new Narrator(facts);
   const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
-  for (const { on } of [
-    blindSpot,
-
-    facts,
-    facts.ungrantedEntries,
-    passFacts,
-    passFacts.survivedFaults,
-    narrator,
-    inconclusiveReasons,
-  ])
+  for (const { on } of [blindSpot, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, narrator, inconclusiveReasons])
     dispatcher.add(on);
   const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
   return { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons, blindSpot };

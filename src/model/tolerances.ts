@@ -14,8 +14,6 @@ export const CLOCK_ERROR: Nanos = nanos(50);
 export const SHORTEST_GAP: Nanos = nanos(50);
 /** A line of a program's output or log is read up to this long after the event that it reports. */
 export const OUTPUT_DELAY: Nanos = nanos(50);
-/** A lease without a stamp of its own is dated when it is seen, so it ends up to this much earlier than it seems. */
-export const LEASE_DATING_ERROR: Nanos = nanos(100);
 /** A change on a server, a closed connection or the line of a self-driven program is recorded up to this late. */
 export const RECORDING_LAG: Nanos = nanos(250);
 /** A monitor that samples may notice an event this late: a step of the wall clock, or a program's pause in a history without `allGaps`. */
@@ -23,7 +21,7 @@ export const SAMPLING_DELAY: Nanos = nanos(1_000);
 
 // How long a correct lock and its servers may take.
 
-/** A request without a fault is answered within this time. Requests that are closer than this were under way together. */
+/** A request without a fault is answered within this time. So closer requests were under way together, and a lease is seen up to this long after it began. */
 export const ROUND_TRIP: Nanos = nanos(100);
 /** A running lock acts on an event within this time: it reports a loss, sends a release, or makes up for a renewal. */
 export const REACTION_TIME: Nanos = nanos(400);

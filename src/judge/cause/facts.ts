@@ -1,15 +1,13 @@
-/** Collects the facts that the cause of an overlap depends on, and that the run's state does not keep. */
+/** Conclusions from the whole record that several causes and explanations share. Ask after the last line. */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseOf } from '../../history/held-key.ts';
-import type { Grant, Hold, Theft } from '../../history/holds.ts';
+import type { Grant, Hold } from '../../history/holds.ts';
 import { lastSeenAlive } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Promotion } from '../../history/server-state.ts';
-import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
-import type { Handlers } from '../checkers/checker.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
 
 /** A release or an extension that hit another contender's key: the `Theft`s of one request, joined over its nodes. */
@@ -25,13 +23,7 @@ export interface KeyTheft {
 export class Facts {
   readonly run: RunState;
   readonly ungrantedEntries: UngrantedEntries;
-  readonly keyThefts: KeyTheft[] = [];
-  /** The moments at which the test began to keep a holder in the critical section. */
-  readonly detentions: EventOf<'gate'>[] = [];
-  /** Holds that the test prolonged until another contender had entered. */
-  readonly prolonged = new WeakSet<Hold>();
-  /** Contenders that the test keeps in the critical section now. */
-  readonly #detained = new Set<string>();
+  #keyThefts: KeyTheft[] | undefined;
   #renews: boolean | undefined;
 
   constructor(run: RunState) {
@@ -39,30 +31,16 @@ export class Facts {
     this.ungrantedEntries = new UngrantedEntries(run);
   }
 
-  readonly on: Handlers = {
-    opened: (entering) => {
-      for (const hold of this.run.holds.rivalsOf(entering)) if (this.#detained.has(hold.contender)) this.prolonged.add(hold);
-    },
-    gate: (event) => {
-      if (event.gate === 'exit') this.#exitGate(event);
-    },
-    death: ({ contender }) => this.#detained.delete(contender),
-    stolen: (theft, line) => this.#stolen(theft, line),
-  };
-
-  #exitGate(event: EventOf<'gate'>): void {
-    if (event.state === 'passed') this.#detained.delete(event.writer);
-    else {
-      this.#detained.add(event.writer);
-      this.detentions.push(event);
+  get keyThefts(): readonly KeyTheft[] {
+    if (this.#keyThefts) return this.#keyThefts;
+    const joined: KeyTheft[] = [];
+    for (const { owner: victim, node, ...theft } of this.run.holds.thefts) {
+      const last = joined.at(-1);
+      if (last?.line === theft.line && last.victim === victim) last.nodes.push(node);
+      else joined.push({ ...theft, victim, nodes: [node] });
     }
-  }
-
-  #stolen({ owner: victim, node, at }: Theft, line: number): void {
-    const request = this.run.holds.endedOperation?.event;
-    const last = this.keyThefts.at(-1);
-    if (last?.line === line && last.victim === victim) last.nodes.push(node);
-    else if (request) this.keyThefts.push({ thief: request.writer, extended: request.f === 'extend', victim, nodes: [node], at, line });
+    this.#keyThefts = joined;
+    return joined;
   }
 
   get faults(): readonly FaultSpan[] {

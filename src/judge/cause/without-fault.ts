@@ -26,7 +26,7 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   const { class: name, cause, overlap } = finding;
   const holds = [overlap.inside, overlap.entering];
   // The test provokes the overrun by long work, as others do by a fault.
-  if (name === 'overrun' && (facts.run.begin.longWork || holds.some((hold) => facts.prolonged.has(hold)))) return true;
+  if (name === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts))) return true;
   // A fault may have caused the error, but not that the program treats it as a grant.
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) return false;
   // For self-driven programs and stolen keys, any earlier fault may be the cause.
@@ -35,6 +35,12 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   if (name === 'split-brain') return isSplitBrainByFault(finding, facts);
   const began = Math.max(...holds.map(({ enterAt }) => enterAt));
   return (name === 'expired-grant' ? holds : [overlap.earlier]).some((hold) => wasDelayed(hold, began, facts));
+};
+
+/** Whether the test was keeping the first holder inside when the second entered. */
+const wasProlonged = ({ inside, entering }: Overlap, { run }: Facts): boolean => {
+  const { detained } = run.turns.of(inside);
+  return detained !== undefined && detained.from <= entering.enterAt && entering.enterAt <= detained.to;
 };
 
 /** Among several holders, a fault may have cost any one its place: it acted on the servers between the oldest grant and the entry. */

@@ -1,5 +1,5 @@
 /** The interface of all checkers: handlers for lines and for the changes they cause, and one result at the end. Checkers are pure: no clock, no I/O. */
-import type { Grant, Hold, InvokedOperation, Theft } from '../../history/holds.ts';
+import type { Grant, Hold, InvokedOperation } from '../../history/holds.ts';
 import type { AcquireWait } from '../../history/pending-acquires.ts';
 import type { EventOf, HistoryEvent, OperationKind } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -25,7 +25,6 @@ export type Handlers = { readonly [K in LineKind]?: Handler<LineOf<K>> } & {
   readonly closed?: Handler<Hold>;
   readonly opened?: Handler<Hold>;
   readonly granted?: Handler<Grant>;
-  readonly stolen?: Handler<Theft>;
   /** A contender stopped waiting for a lock. Waits that the file leaves open are dispatched after the last line. */
   readonly waited?: Handler<AcquireWait>;
   /** Dispatched after the last line, for each operation without an outcome. Open holds are dispatched as `closed` then. */

@@ -44,11 +44,10 @@ export class EventDispatcher {
     this.#call('f' in event ? `${event.type} ${event.f}` : event.type, event, line);
   }
 
-  #dispatchChange({ closed = [], opened, granted, stolen = [], waited }: StateChange, line: number): void {
+  #dispatchChange({ closed = [], opened, granted, waited }: StateChange, line: number): void {
     for (const hold of closed) this.#call('closed', hold, line);
     if (opened) this.#call('opened', opened, line);
     if (granted) this.#call('granted', granted, line);
-    for (const theft of stolen) this.#call('stolen', theft, line);
     if (waited) this.#call('waited', waited, line);
   }
 

@@ -16,7 +16,7 @@ import { earliestArrival, isRecordedUntil } from './allowances.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
 import { patienceOf } from './stalls.ts';
 
-/** An entry may be a grant for somebody else: some locks hand themselves over in a release. */
+/** A release may write the next holder's entry. So an entry belongs to its writer only if that had not yet left. */
 const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
   const sentAt = lastWrite(entry, at).earliestAt;
   return run.turns.ofOwner(entry, sentAt).some(({ exited }) => sentAt < (exited?.at ?? NEVER));

@@ -4,13 +4,13 @@ import type { Entry } from '../../history/entries.ts';
 import { lastWrite } from '../../history/entries.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { certainlyAhead } from '../../history/stored-lock.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { BreachName } from '../../model/failures.ts';
-import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
@@ -34,8 +34,8 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
 /** The age from which a record may count as expired. If its value has a time, its time to live may be a mere clean-up. */
 const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
   if (!stored?.isDated) return ttl === undefined || lock.hiddenLease !== undefined ? RECORDING_LAG : leastRemaining(nanos(ttl));
-  const { ahead = 0, isWholeSeconds = false } = stored.end ?? {};
-  return Math.max(RECORDING_LAG, leastRemaining(nanos(Math.min(ahead - (isWholeSeconds ? 1_000 : 0), ttl ?? ahead))));
+  const ahead = stored.end ? certainlyAhead(stored.end) : 0;
+  return Math.max(RECORDING_LAG, leastRemaining(nanos(Math.min(ahead, ttl ?? ahead))));
 };
 
 /** A contender that acquires may find a record that has expired by the lock's own rule, which the servers do not know. */
@@ -45,10 +45,7 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const isAcquiring = run.lock.evidence === 'self-driven' || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
   if (!isAcquiring) return false;
   const write = lastWrite(entry, change.at);
-  const movesClock = run.faults
-    .disturbing(change.by ?? '', 'servers', write.at, change.at)
-    .some(({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock);
-  return movesClock || change.at - write.earliestAt > earliestEndOf(entry, write, run);
+  return run.faults.movedClockFor(change.by ?? '', write.at, change.at) || change.at - write.earliestAt > earliestEndOf(entry, write, run);
 };
 
 const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {

@@ -25,10 +25,8 @@ export const describeLateGrant = (holder: Holder, narrator: Narrator): string =>
 };
 
 /** Explains a long hold that the test caused. Long work with a running lease is no mistake, so the test did not cause the overlap. */
-export const describeDetention = ({ grant: { contender, incarnation, okAt } }: Holder, until: Nanos, { facts }: Narrator): string[] =>
-  facts.detentions.some((gate) => gate.writer === contender && gate.incarnation === incarnation && gate.at >= okAt && gate.at < until)
-    ? [`The test kept ${contender} inside, as long work would.`]
-    : [];
+export const describeDetention = ({ hold }: Holder, until: Nanos, { facts }: Narrator): string[] =>
+  (facts.run.turns.of(hold).detained?.from ?? until) < until ? [`The test kept ${hold.contender} inside, as long work would.`] : [];
 
 /** Empty for a holder with enough votes. */
 export const describeMinority = ({ grant, nodes, votes }: Holder, { facts }: Narrator): string[] => {

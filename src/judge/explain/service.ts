@@ -7,7 +7,7 @@ import { NEVER } from '../../history/time-span.ts';
 import type { Begin } from '../../model/event.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
-import { LEASE_DATING_ERROR } from '../../model/tolerances.ts';
+import { ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
 import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
@@ -20,14 +20,14 @@ const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | u
   if (how === 'removed' && at <= moment)
     return `${by === undefined ? 'the server dropped' : `${by === entry?.owner ? 'its own copy' : by} removed`} the key ${narrator.at(at)}`;
   const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, how === 'lapsed' || how === 'expired' ? at : NEVER);
-  return end - LEASE_DATING_ERROR <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
+  return end - ROUND_TRIP <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
 };
 
 export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
   const { run } = narrator.facts;
   const grantedAt = (hold: Hold): Nanos => leaseOf(hold, run)?.grantedAt ?? hold.enterAt;
   const [earlier, later] = grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
-  const isLate = earlier.enterAt - grantedAt(earlier) > LEASE_DATING_ERROR;
+  const isLate = earlier.enterAt - grantedAt(earlier) > ROUND_TRIP;
   const loss = describeLoss(earlier, later.enterAt, narrator);
   const start = `${earlier.contender} got ${earlier.key} ${narrator.at(isLate ? grantedAt(earlier) : earlier.enterAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faults = faultsBefore(entering.enterAt, narrator);

@@ -1,11 +1,10 @@
 /** Measures how long a holder that had lost its lock went on before it was told. A threshold may limit that time. */
 
-import { type Hold, type Holds, possibleLeaseEnd } from '../../../history/holds.ts';
+import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
 import { earlyLossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
-import type { EventOf } from '../../../model/event.ts';
-import { holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import type { Checker, Handlers } from '../checker.ts';
@@ -17,8 +16,6 @@ import { FirstFindings } from '../first-findings.ts';
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
-  /** When the lock of an open hold was granted to another contender. */
-  readonly #takenAt = new Map<Hold, Nanos>();
   /** When an extension of an open hold was refused. A later success deletes the entry. */
   readonly #toldAt = new Map<Hold, Nanos>();
   readonly #run: RunState;
@@ -29,45 +26,37 @@ export class LostSignal implements Checker {
   #early = 0;
   #longest: Millis | undefined;
 
-  /** Otherwise a second grant takes nothing from the first. */
-  readonly #hasOneHolder: boolean;
-
   constructor(run: RunState) {
-    this.#hasOneHolder = hasOneHolder(run.contract);
     this.#run = run;
   }
 
   readonly on: Handlers = {
     closed: (hold) => this.#closed(hold),
-    granted: (grant) => {
-      if (!this.#hasOneHolder) return;
-      for (const hold of this.#run.holds.open(grant.key)) {
-        const takenAfter = hold.grant !== undefined && grant.invokeLine > hold.grant.okLine;
-        if (takenAfter && !this.#takenAt.has(hold)) this.#takenAt.set(hold, grant.okAt);
-      }
-    },
     'fail extend': (event) => {
-      const hold = holdOf(event, this.#run.holds);
+      const hold = this.#run.holds.latestGrantOf(event)?.hold;
       if (hold && !this.#toldAt.has(hold)) this.#toldAt.set(hold, event.at);
     },
     // A successful extension revokes an earlier signal, unless the lock had already been granted to another contender.
     'ok extend': (event) => {
-      const hold = this.#toldAt.size > 0 ? holdOf(event, this.#run.holds) : undefined;
-      if (hold && (this.#toldAt.get(hold) ?? 0) < (this.#takenAt.get(hold) ?? Number.POSITIVE_INFINITY)) this.#toldAt.delete(hold);
+      const hold = this.#toldAt.size > 0 ? this.#run.holds.latestGrantOf(event)?.hold : undefined;
+      if (hold && (this.#toldAt.get(hold) ?? 0) < this.#takenAt(hold)) this.#toldAt.delete(hold);
     },
   };
 
+  /** When another contender was granted the lock during this hold. If the key has several holders, that takes nothing from the first. */
+  #takenAt({ grant, key, enterLine }: Hold): Nanos {
+    const { holds, contract } = this.#run;
+    if (!grant || !hasOneHolder(contract)) return NEVER;
+    const since = holds.grants.slice(holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1);
+    return since.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ?? NEVER;
+  }
+
   #closed(hold: Hold): void {
-    const takenAt = this.#takenAt.get(hold);
     const toldAt = this.#toldAt.get(hold) ?? (hold.lossReported ? hold.endAt : undefined);
-    this.#takenAt.delete(hold);
     this.#toldAt.delete(hold);
     if (!hold.grant) return;
     const until = hold.lossReported ? hold.endAt : hold.certainAt;
-    const lostAt = Math.min(
-      possibleLeaseEnd(hold.grant, until),
-      ...[takenAt, earlyLossOf(hold, this.#run)?.at].filter((at) => at !== undefined),
-    );
+    const lostAt = Math.min(possibleLeaseEnd(hold.grant, until), this.#takenAt(hold), earlyLossOf(hold, this.#run)?.at ?? NEVER);
     if (hold.lossReported && lostAt >= until) this.#toldEarly(hold, lostAt);
     if (lostAt >= until) return;
     if (toldAt === undefined) this.#neverTold(hold, lostAt);
@@ -134,6 +123,3 @@ export class LostSignal implements Checker {
     } as const;
   }
 }
-
-const holdOf = (event: EventOf<'ok' | 'fail'>, holds: Holds): Hold | undefined =>
-  holds.open(event.key).find((hold) => holderIncarnation(hold) === incarnationOf(event));

@@ -17,18 +17,14 @@ export interface AnsweredRival extends RivalRequest {
   readonly answeredAt: Nanos;
 }
 
+const countKeys = (holds: readonly Hold[]): number => new Set(holds.map(({ key }) => key)).size;
+
 export class ServiceKeys {
   readonly #run: RunState;
   readonly #asked = new Map<number, RivalRequest>();
-  readonly #contendedHolds = new WeakSet<Hold>();
+  readonly #contendedHolds = new Set<Hold>();
   /** When the first request was sent that got a hold's key for another copy. */
   readonly #takenAt = new WeakMap<Hold, Nanos>();
-  /** Whether each key was contended. */
-  readonly #keys = new Map<string, boolean>();
-  /** Holds during which a server answered another copy's request for their key. */
-  contended = 0;
-  #keyCount = 0;
-  #contendedKeys = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -44,10 +40,7 @@ export class ServiceKeys {
   answered({ request = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
     const rival = this.#asked.get(request);
     if (!rival || error || rival.hold.end !== 'open') return undefined;
-    if (!this.#contendedHolds.has(rival.hold)) this.contended += 1;
     this.#contendedHolds.add(rival.hold);
-    if (this.#keys.get(rival.hold.key) !== true) this.#contendedKeys += 1;
-    this.#keys.set(rival.hold.key, true);
     return { ...rival, answeredAt: at };
   }
 
@@ -63,9 +56,9 @@ export class ServiceKeys {
     return answeredAt < Math.min(hold.endAt, this.#takenAt.get(hold) ?? hold.endAt);
   }
 
-  opened({ key }: Hold): void {
-    if (!this.#keys.has(key)) this.#keyCount += 1;
-    this.#keys.set(key, this.#keys.get(key) ?? false);
+  /** Holds during which a server answered another copy's request for their key. */
+  get contended(): number {
+    return this.#contendedHolds.size;
   }
 
   get values(): Readonly<Record<string, number>> {
@@ -78,8 +71,8 @@ export class ServiceKeys {
     // In a run with faults, the test makes holds longer.
     const longest = faults.all.length > 0 ? 0 : holds.all.reduce((most, hold) => Math.max(most, unrenewedLength(hold)), 0);
     return {
-      keys: this.#keyCount,
-      contendedKeys: this.#contendedKeys,
+      keys: countKeys(holds.all),
+      contendedKeys: countKeys([...this.#contendedHolds]),
       ...(ttl !== undefined && longest > 0 && { longestHoldMillis: Math.round(millis(longest)), leaseMillis: ttl }),
     };
   }

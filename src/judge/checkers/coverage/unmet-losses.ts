@@ -9,13 +9,12 @@ import { hasOneHolder } from '../../../model/contract.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, span } from '../../../model/phrases.ts';
-import { LEASE_DATING_ERROR, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
+import { REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
 import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-findings.ts';
 import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
 import { allowsOverrun } from './outlived-leases.ts';
-
-const MOST_FINDINGS = 100;
 
 const findingsOf = (check: string, results: readonly CheckResult[]): readonly Finding[] =>
   results.flatMap(({ name, findings }) => (name === check ? findings : []));
@@ -66,7 +65,7 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   // Its `exit` may be read after its own release.
   const isRelease = loss?.how === 'removed' && loss.entry?.ended?.by === processOf(contender);
   const isShared = loss?.entry !== undefined && !hasOneHolder(run.contract);
-  if (!loss || isRelease || isShared || loss.at + LEASE_DATING_ERROR >= certainAt) return undefined;
+  if (!loss || isRelease || isShared || loss.at + ROUND_TRIP >= certainAt) return undefined;
   if (!run.begin.witness) {
     const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out.`;
     return findingOf(hold, loss, text);

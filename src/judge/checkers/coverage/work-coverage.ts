@@ -11,13 +11,13 @@ import type { EventOf } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
-import { type Handlers, inOrder } from '../checker.ts';
+import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 import { ContractUse } from './contract-use.ts';
 import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, type Gap, mustMeet } from './coverage-rule.ts';
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
-import { LateGrants } from './late-grants.ts';
+import { whyLateGrantIsUntested } from './late-grants.ts';
 import { NewWork } from './new-work.ts';
 import { ServiceKeys } from './service-keys.ts';
 import { unmetLossesOfWork } from './unmet-losses.ts';
@@ -26,7 +26,6 @@ const LOSSES_SHOWN = 3;
 
 export class WorkCoverage implements CoverageRule {
   readonly target = 'somebody at work';
-  readonly on: Handlers;
   readonly #run: RunState;
   /** The faults that must hit a program at work. */
   readonly #faults: FaultOnWork[] = [];
@@ -36,7 +35,6 @@ export class WorkCoverage implements CoverageRule {
   readonly #keys = new Set<string>();
   readonly #handovers = new Handovers();
   readonly #serviceKeys: ServiceKeys | undefined;
-  readonly #lateGrants: LateGrants | undefined;
   readonly #contractUse: ContractUse;
   #holds = 0;
   /** Holds during which another copy took new work. */
@@ -46,11 +44,9 @@ export class WorkCoverage implements CoverageRule {
     this.#run = run;
     this.#serviceKeys = run.begin.witness && new ServiceKeys(run);
     this.#contractUse = new ContractUse(run);
-    this.#lateGrants = run.begin.witness && new LateGrants(run);
-    this.on = inOrder(this.#on, this.#lateGrants?.on ?? {});
   }
 
-  readonly #on: Handlers = {
+  readonly on: Handlers = {
     opened: (hold) => this.#opened(hold),
     closed: (hold) => this.#closed(hold),
     enter: (event) => {
@@ -76,7 +72,6 @@ export class WorkCoverage implements CoverageRule {
   }
 
   #opened(hold: Hold): void {
-    this.#serviceKeys?.opened(hold);
     this.#contractUse.opened(hold);
     // Where copies choose their keys, new work is no evidence.
     const isNew = this.#run.begin.lockPer !== 'key' && !this.#keys.has(hold.key);
@@ -143,7 +138,7 @@ export class WorkCoverage implements CoverageRule {
   #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly Gap[] {
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
-    const lateGrant = hasCountingOverlap(before) ? undefined : this.#lateGrants?.whyUntested;
+    const lateGrant = this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
     return [...this.#contractUse.missing, ...faults.gaps, ...(lateGrant ? [lateGrant] : []), ...faults.neverInjected];
   }
 

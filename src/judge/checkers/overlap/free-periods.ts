@@ -1,80 +1,47 @@
 /**
- * Finds periods in which a lock was free. They judge a program that enters without a key of its own: if the lock was free for a whole lease since the
- * program began to acquire it, the program had that lease and entered too late. Otherwise it never had the lock.
- * Where the tap watched the key, the servers show such a lease directly.
+ * Judges a program that enters without a key of its own. If the lock was free for a whole lease since the program began to acquire it, the program
+ * had that lease and entered too late. Otherwise it never had the lock. Where the tap watched the key, the servers show such a lease directly.
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
 import { type Grant, type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
 import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { CLOCK_ERROR } from '../../../model/tolerances.ts';
 
-interface KeyPeriods {
-  last: Grant;
-  /** Only periods of at least half a lease. */
-  readonly free: { readonly from: Nanos; readonly to: Nanos }[];
-}
+/** The earliest start of a lease that expired before this program entered; undefined if it cannot have had one. */
+export const leaseBefore = (hold: Hold, run: RunState): Nanos | undefined => {
+  const { keylessSince, enterAt } = hold;
+  const { lease = NEVER } = run.lock;
+  if (keylessSince === undefined) return undefined;
+  return expiredGrantOf(hold, run) ?? (enterAt - keylessSince < lease ? undefined : freeBefore(hold, lease, keylessSince, run));
+};
 
-export class FreePeriods {
-  /** Undefined if grants do not expire. */
-  readonly #lease: Nanos | undefined;
-  readonly #keys = new Map<string, KeyPeriods>();
+/** Whether this holder may have had an earlier lease than the key that was taken for its own. Servers that count in seconds may show only half of it. */
+export const mayHaveHadLease = (hold: Hold, run: RunState): boolean =>
+  freeBefore(hold, (run.lock.lease ?? NEVER) / 2, hold.grant?.askedAt ?? 0, run) !== undefined;
 
-  readonly #run: RunState;
+/** When a watch saw the grant of this hold, if that has expired. A place in a queue is a grant only once it is the first. */
+const expiredGrantOf = (hold: Hold, run: RunState): Nanos | undefined => {
+  const { how, entry } = lossOf(hold, run) ?? {};
+  if (!entry || (how !== 'expired' && how !== 'lapsed')) return undefined;
+  const wasBehind =
+    entry.created.queued && run.entries.ofKey(entry.key, entry.to).some(({ from, to }) => from < entry.from && to > entry.to);
+  return wasBehind ? undefined : leaseOf(hold, run)?.grantedAt;
+};
 
-  constructor(run: RunState) {
-    this.#run = run;
-    this.#lease = run.lock.lease;
+/** The start of the last period between `since` and the hold in which no grant of its key ran for this long. */
+const freeBefore = ({ key, enterAt }: Hold, length: Nanos, since: Nanos, { holds }: RunState): Nanos | undefined => {
+  const grants = holds.grants.filter((grant) => grant.key === key && grant.start < enterAt && endOf(grant, enterAt) > since);
+  let [from, found]: [Nanos, Nanos | undefined] = [since, undefined];
+  for (const grant of grants) {
+    if (grant.start - from > length - CLOCK_ERROR) found = from;
+    from = Math.max(from, endOf(grant, enterAt));
   }
-
-  granted(grant: Grant): void {
-    const known = this.#keys.get(grant.key);
-    const key = known ?? { last: grant, free: [] };
-    const from = known ? endOf(known.last, grant.start) : Number.NEGATIVE_INFINITY;
-    if (grant.start - from > this.#shortest - CLOCK_ERROR) key.free.push({ from, to: grant.start });
-    if (endOf(key.last, grant.start) <= endOf(grant, grant.start)) key.last = grant;
-    this.#keys.set(grant.key, key);
-  }
-
-  /** The earliest start of a lease that expired before this program entered; undefined if it cannot have had one. */
-  leaseBefore(hold: Hold): Nanos | undefined {
-    const { key, keylessSince, enterAt } = hold;
-    if (keylessSince === undefined) return undefined;
-    const seen = this.#expiredGrantOf(hold);
-    if (seen !== undefined || !this.#lease || enterAt - keylessSince < this.#lease) return seen;
-    return this.#freeFor(this.#lease, key, keylessSince, enterAt);
-  }
-
-  /** When a watch saw the grant of this hold, if that has expired. A place in a queue is a grant only once it is the first. */
-  #expiredGrantOf(hold: Hold): Nanos | undefined {
-    const { how, entry } = lossOf(hold, this.#run) ?? {};
-    if (!entry || (how !== 'expired' && how !== 'lapsed')) return undefined;
-    const wasBehind =
-      entry.created.queued && this.#run.entries.ofKey(entry.key, entry.to).some(({ from, to }) => from < entry.from && to > entry.to);
-    return wasBehind ? undefined : leaseOf(hold, this.#run)?.grantedAt;
-  }
-
-  /** Whether this holder may have had an earlier lease than the key that was taken for its own. */
-  mayHaveHadLease({ key, grant, enterAt }: Hold): boolean {
-    return this.#freeFor(this.#shortest, key, grant?.askedAt ?? 0, enterAt) !== undefined;
-  }
-
-  /** Servers that count in seconds show the start of a lease too early, so a free lease may look half as long. */
-  get #shortest(): Nanos {
-    return (this.#lease ?? Number.POSITIVE_INFINITY) / 2;
-  }
-
-  /** The start of the last period between `since` and `until` in which the key was free for this long. */
-  #freeFor(length: Nanos, key: string, since: Nanos, until: Nanos): Nanos | undefined {
-    const known = this.#keys.get(key);
-    const times = known ? [...known.free, { from: endOf(known.last, until), to: until }] : [{ from: since, to: until }];
-    const free = times.findLast(({ from, to }) => Math.min(to, until) - Math.max(from, since) > length - CLOCK_ERROR);
-    return free && Math.max(free.from, since);
-  }
-}
+  return enterAt - from > length - CLOCK_ERROR ? from : found;
+};
 
 /** The end of this lease, as of `moment`. */
-const endOf = (grant: Grant, moment: Nanos): Nanos =>
-  Math.min(possibleLeaseEnd(grant, moment), grant.releaseInvokedAt ?? Number.POSITIVE_INFINITY);
+const endOf = (grant: Grant, moment: Nanos): Nanos => Math.min(possibleLeaseEnd(grant, moment), grant.releaseInvokedAt ?? NEVER);

@@ -7,7 +7,7 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { LEASE_DATING_ERROR, leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
+import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 
 /**
@@ -31,7 +31,7 @@ const hasRunOut = (hold: Hold, later: Hold, { lock, faults, begin }: RunState): 
   const { enterAt, enterLine } = hold;
   const end =
     lastSightingOf(hold)?.expiry ?? (begin.unwatched ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY);
-  return end - LEASE_DATING_ERROR <= later.enterAt && !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0);
+  return end - ROUND_TRIP <= later.enterAt && !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0);
 };
 
 /** `timeout` was learnt from the next holder, who may ask seldom. The real lease is taken to be at least half as long. */

@@ -11,11 +11,10 @@ import type { Checker, Handlers } from '../checker.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
 import { isOfSlowStart } from './application-overlaps.ts';
-import { FreePeriods } from './free-periods.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
 import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
 import { type Crowd, decidingPair, type HoldPair, type OverlapKind, overlapsAmong } from './overlapping-holds.ts';
-import { OverrunExcuses } from './overrun-excuses.ts';
+import { excuseOfOverrun } from './overrun-excuses.ts';
 import { isLongEnough, isWitnessed } from './service-overlaps.ts';
 
 const FINDINGS_KEPT = 100;
@@ -39,8 +38,6 @@ export class MutualExclusion implements Checker {
     indeterminate: 0,
   };
   readonly #reported = new Map<string, ReportedOverlaps>();
-  readonly #overrunExcuses: OverrunExcuses;
-  readonly #freePeriods: FreePeriods;
   /** When the host's wall clock was seen to have moved, because of a suspend or a step. */
   readonly #clockMoves: Nanos[] = [];
   #longestNanos: Nanos = 0;
@@ -50,22 +47,12 @@ export class MutualExclusion implements Checker {
   constructor(run: RunState) {
     const { expectation } = run.begin;
     this.#run = run;
-    this.#freePeriods = new FreePeriods(run);
-    this.#overrunExcuses = new OverrunExcuses(run, this.#freePeriods);
     this.#overrunExpected =
       expectation.kind === 'violations' &&
       [...expectation.required, ...expectation.allowed].some((violation) => violation.class === 'overrun');
   }
 
-  get on(): Handlers {
-    return {
-      ...this.#overrunExcuses.on,
-      granted: (grant) => this.#freePeriods.granted(grant),
-      clock: ({ at }) => {
-        this.#clockMoves.push(at);
-      },
-    };
-  }
+  readonly on: Handlers = { clock: ({ at }) => this.#clockMoves.push(at) };
 
   #judgeCrowd(crowd: Crowd): void {
     const pair = decidingPair(crowd, (one) => this.#kindOf(one));
@@ -76,7 +63,7 @@ export class MutualExclusion implements Checker {
   #judge(pair: HoldPair, crowd?: Crowd): void {
     if (!isWitnessed(pair, this.#run)) return;
     const { inside, entering } = pair;
-    const [earlier, later] = inGrantOrder(inside, entering, this.#freePeriods);
+    const [earlier, later] = inGrantOrder(inside, entering, this.#run);
     const kind = this.#kindOf(pair);
     const certain = kind !== 'indeterminate';
     const from = entering.enterAt;
@@ -119,7 +106,7 @@ export class MutualExclusion implements Checker {
   }
 
   #classOf({ inside, entering }: HoldPair): OverlapClass {
-    return CLASSIFIERS[this.#run.lock.evidence](...inGrantOrder(inside, entering, this.#freePeriods), this.#run, this.#freePeriods);
+    return CLASSIFIERS[this.#run.lock.evidence](...inGrantOrder(inside, entering, this.#run), this.#run);
   }
 
   /** An excused overlap makes the run inconclusive, unless the test's own fault must lead to it. */
@@ -155,7 +142,7 @@ export class MutualExclusion implements Checker {
       case 'undetermined':
         return 'the history does not show exactly when the lock was granted, or when its lease ended';
       case 'overrun':
-        return this.#overrunExpected ? undefined : this.#overrunExcuses.of(...holds);
+        return this.#overrunExpected ? undefined : excuseOfOverrun(...holds, this.#run);
       default:
         return undefined;
     }

@@ -16,30 +16,30 @@ import type { Nanos } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, nearlyAll, RECORDING_LAG, renewalInterval } from '../../../model/tolerances.ts';
 import { serverFreezes } from '../hold-ups.ts';
 import { classOfApplication } from './application-overlaps.ts';
-import type { FreePeriods } from './free-periods.ts';
+import { leaseBefore, mayHaveHadLease } from './free-periods.ts';
 import { classOfSelfDriven, classOfUnseen } from './inferred-class.ts';
 import { classOfService } from './service-overlaps.ts';
 
 /** Sorts two holds by their `ok` lines, or by their `enter` lines if there are none. */
-export const inGrantOrder = (one: Hold, other: Hold, freePeriods: FreePeriods): readonly [Hold, Hold] => {
+export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [Hold, Hold] => {
   // A program that entered only after its lease had expired was granted the lock first. One that never had a lease is the intruder, however long it had waited.
-  const position = (hold: Hold): number => (freePeriods.leaseBefore(hold) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0);
+  const position = (hold: Hold): number => (leaseBefore(hold, run) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0);
   return position(one) <= position(other) ? [one, other] : [other, one];
 };
 
-type Classifier = (earlier: Hold, later: Hold, run: RunState, freePeriods: FreePeriods) => OverlapClass;
+type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 
-const classByGrants: Classifier = (earlierHold, laterHold, run, freePeriods) => {
+const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   const [earlier, later] = [earlierHold.grant, laterHold.grant];
   if (!earlier || !later) {
-    if (freePeriods.leaseBefore(earlierHold) !== undefined) return 'overrun';
+    if (leaseBefore(earlierHold, run) !== undefined) return 'overrun';
     if (run.lock.lease === undefined) return 'split-brain';
     // Without an earlier lease, the contender entered without a grant, or its server lost the key.
     return earlierHold.keylessSince === undefined && laterHold.keylessSince === undefined ? 'undetermined' : 'split-brain';
   }
   // One of them has no key. It is an intruder, unless it may have had an earlier lease and entered late.
   if (isOneKey(earlierHold, earlier, later, run))
-    return [earlierHold, laterHold].some((hold) => freePeriods.mayHaveHadLease(hold)) ? 'undetermined' : 'split-brain';
+    return [earlierHold, laterHold].some((hold) => mayHaveHadLease(hold, run)) ? 'undetermined' : 'split-brain';
   const entered = Math.max(earlierHold.enterAt, laterHold.enterAt);
   const possible = earlier.extensions.filter((extension) => mayHaveTakenEffect(extension, earlier, later, run));
   const lostAt = Math.min(

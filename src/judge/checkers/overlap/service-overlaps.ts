@@ -11,7 +11,7 @@ import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Witness } from '../../../model/service.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
-import { LEASE_DATING_ERROR, OUTPUT_DELAY, renewalInterval, SHORTEST_GAP } from '../../../model/tolerances.ts';
+import { OUTPUT_DELAY, ROUND_TRIP, renewalInterval, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
 import type { HoldPair } from './overlapping-holds.ts';
@@ -43,7 +43,7 @@ const overrunOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
   const from = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
     const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, lapseOf(hold, run));
-    return end - LEASE_DATING_ERROR <= from && (lossOf(hold, run)?.at ?? end) + LEASE_DATING_ERROR >= end;
+    return end - ROUND_TRIP <= from && (lossOf(hold, run)?.at ?? end) + ROUND_TRIP >= end;
   });
 };
 

@@ -8,7 +8,6 @@ import { isEmpty } from '../../../history/snapshots.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckVerdict } from '../../../model/verdict.ts';
@@ -21,14 +20,6 @@ interface Interruption {
   readonly contenders: readonly string[];
   readonly line: number;
   readonly at: Nanos;
-}
-
-/** A grant without an `exit` or a release. */
-interface HeldLease {
-  readonly grant: Grant;
-  interruption: Interruption | undefined;
-  /** The line of its program's latest report of a renewal, or of the grant. The next reported renewal began after it. */
-  reportLine: number;
 }
 
 const areApart = (one: Grant, other: Grant): boolean => {
@@ -44,51 +35,31 @@ export class ContinuityCheck implements Checker {
   readonly name = 'continuity';
   readonly #run: RunState;
   readonly #hasTtl: boolean;
-  /** Otherwise another holder does not show whose lease had ended. */
-  readonly #hasOneHolder: boolean;
-  readonly #isReplicatedQuorum: boolean;
-  readonly #leases: HeldLease[] = [];
+  /** For each grant, the line of its program's latest report of a renewal. The next reported renewal began after it. */
+  readonly #reportLines = new Map<Grant, number>();
   readonly #findings = new FirstFindings();
   #extensions = 0;
   #bridged = 0;
 
   constructor(run: RunState) {
-    const { begin, servers } = run;
     this.#run = run;
-    this.#hasOneHolder = hasOneHolder(begin.contract);
-    this.#hasTtl = begin.ttl !== undefined;
-    this.#isReplicatedQuorum = servers.isReplicatedQuorum;
+    this.#hasTtl = run.begin.ttl !== undefined;
   }
 
-  readonly on: Handlers = {
-    closed: (hold) => this.#end(holderIncarnation(hold), hold.key),
-    opened: ({ grant }, line) => {
-      if (grant && this.#hasOneHolder) this.#heldByAnother(grant, line);
-    },
-    granted: (grant) => {
-      this.#end(holderIncarnation(grant), grant.key);
-      this.#leases.push({ grant, interruption: undefined, reportLine: grant.okLine });
-    },
-    'invoke release': (event) => this.#end(incarnationOf(event), event.key),
-    'ok extend': (event, line) => this.#extended(event, line),
-    death: (event) => this.#end(endedIncarnation(event)),
-  };
+  readonly on: Handlers = { 'ok extend': (event, line) => this.#extended(event, line) };
 
-  #end(life: string, key?: string): void {
-    for (let at = this.#leases.length - 1; at >= 0; at -= 1) {
-      const grant = this.#leases[at]?.grant;
-      if (grant && holderIncarnation(grant) === life && (key === undefined || grant.key === key)) this.#leases.splice(at, 1);
-    }
-  }
-
-  #heldByAnother(other: Grant, line: number): void {
-    for (const lease of this.#leases) {
-      const { grant } = lease;
-      if (grant === other || grant.key !== other.key || other.invokeLine <= grant.okLine) continue;
+  /** The first hold of a later grant. If the key has several holders, that does not show whose lease had ended. */
+  #laterHoldOf(grant: Grant): Interruption | undefined {
+    const { holds, contract, servers } = this.#run;
+    if (!hasOneHolder(contract)) return undefined;
+    const since = holds.all.slice(holds.all.findLastIndex(({ enterLine }) => enterLine < grant.okLine) + 1);
+    for (const { grant: other, key, enterLine } of since) {
+      if (!other || key !== grant.key || other.invokeLine <= grant.okLine || other === grant) continue;
       // Of two primaries, the old one still has the key, and rightly extends it.
-      if (!this.#isReplicatedQuorum && areApart(grant, other)) continue;
-      lease.interruption ??= { words: `${other.contender} had held it`, contenders: [other.contender], line, at: other.okAt };
+      if (servers.isReplicatedQuorum || !areApart(grant, other))
+        return { words: `${other.contender} had held it`, contenders: [other.contender], line: enterLine, at: other.okAt };
     }
+    return undefined;
   }
 
   /** A lock may mend the loss of some of its keys. It cannot rightly extend a key that no server has. */
@@ -100,15 +71,17 @@ export class ContinuityCheck implements Checker {
 
   #extended(event: EventOf<'ok'>, line: number): void {
     const { writer, key, at } = event;
-    const lease = this.#leases.find(({ grant }) => grant.key === key && holderIncarnation(grant) === incarnationOf(event));
+    const { holds } = this.#run;
+    const grant = holds.latestGrantOf(event);
     this.#extensions += 1;
-    if (!lease) return;
-    const invoked = this.#run.holds.endedOperation;
+    if (!grant || grant.releaseInvokedAt !== undefined || (grant.hold && grant.hold.end !== 'open')) return;
+    const invoked = holds.endedOperation;
     // A program may be stopped between a true renewal and its report.
-    const beganAfter = invoked?.event.reported ? lease.reportLine : (invoked?.line ?? 0);
-    if (invoked?.event.reported) lease.reportLine = line;
-    const { grant } = lease;
-    const [interruption] = [lease.interruption ?? [], this.#absenceOf(grant) ?? []].flat().toSorted((one, other) => one.line - other.line);
+    const beganAfter = invoked?.event.reported ? (this.#reportLines.get(grant) ?? grant.okLine) : (invoked?.line ?? 0);
+    if (invoked?.event.reported) this.#reportLines.set(grant, line);
+    const [interruption] = [this.#laterHoldOf(grant) ?? [], this.#absenceOf(grant) ?? []]
+      .flat()
+      .toSorted((one, other) => one.line - other.line);
     if (!interruption || interruption.line > beganAfter) return;
     this.#bridged += 1;
     this.#findings.add({

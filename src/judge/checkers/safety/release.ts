@@ -12,28 +12,26 @@ export class ReleaseCheck implements Checker {
   readonly name = 'release';
   readonly #findings = new GrantFindings();
   #releases = 0;
-  #thefts = 0;
+  readonly #thefts: readonly Theft[];
   /** Releases without recorded answers, which cannot be checked. */
   #unanswered = 0;
 
   /** No server shows whose key a release has deleted. */
   readonly #isUnseen: boolean;
 
-  constructor({ begin: { unseen } }: RunState) {
+  constructor({ begin: { unseen }, holds }: RunState) {
+    this.#thefts = holds.thefts;
     this.#isUnseen = unseen ?? false;
   }
 
   readonly on: Handlers = {
-    stolen: (theft) => this.#found(theft),
     'ok release': ({ answers = [] }) => {
       this.#releases += 1;
       if (answers.length === 0) this.#unanswered += 1;
     },
   };
 
-  #found({ owner, node, by, at, line }: Theft): void {
-    this.#thefts += 1;
-    const thief = by.slice(0, by.lastIndexOf('#'));
+  #found({ owner, node, thief, at, line }: Theft): void {
     this.#findings.add({
       finding: {
         check: this.name,
@@ -49,21 +47,23 @@ export class ReleaseCheck implements Checker {
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]) {
+    for (const theft of this.#thefts) this.#found(theft);
+    const thefts = this.#thefts.length;
     const isUnjudged = this.#releases === 0 || this.#isUnseen;
-    const verdict: CheckVerdict = this.#thefts > 0 ? 'fail' : isUnjudged ? 'info' : 'pass';
+    const verdict: CheckVerdict = thefts > 0 ? 'fail' : isUnjudged ? 'info' : 'pass';
     return {
       name: this.name,
       verdict,
       measured: {
         what: plural(this.#releases, 'release'),
         value:
-          this.#thefts > 0
-            ? `${this.#thefts} of somebody else's key`
+          thefts > 0
+            ? `${thefts} of somebody else's key`
             : isUnjudged
               ? 'nothing to judge'
               : `none ${this.#unanswered > 0 ? 'seen to be ' : ''}of somebody else's key`,
       },
-      values: { releases: this.#releases, thefts: this.#thefts },
+      values: { releases: this.#releases, thefts },
       findings: this.#findings.all(before),
     } as const;
   }
