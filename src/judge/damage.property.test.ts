@@ -4,9 +4,8 @@ import { randomHistory } from '../history/random-history.fixture.ts';
 import type { HistoryEvent } from '../model/event.ts';
 import { parseExpect } from '../model/parse-expect.ts';
 import { randomFrom } from '../model/random.ts';
+import { itForSeeds } from '../model/seeds.fixture.ts';
 import { checkHistory } from './check-history.ts';
-
-const SEEDS = Array.from({ length: 150 }, (_, seed) => seed);
 
 /** What was found, by whom and about what. Its class may hang on a line of somebody else's. */
 const violations = async (lines: readonly string[]): Promise<Set<string>> => {
@@ -66,19 +65,18 @@ describe('damage invents nothing', () => {
     expect(await checkHistory(bytesOf(damaged))).toMatchObject({ verdict: 'unknown', exitCode: 3 });
   });
 
-  it.each(Object.entries(DAMAGE))('where %s', async (_, damage) => {
-    for (const seed of SEEDS) {
-      const random = randomFrom('damage', seed);
-      const below = (most: number): number => Math.floor(random() * most);
+  itForSeeds('whatever its kind', { quick: 40, full: 150 }, async (seeds) => {
+    for (const seed of seeds) {
       const lines = randomHistory(seed, { early: 0.1, deaths: true }).events.map((event) => JSON.stringify(event));
       const whole = await violations(lines);
-      const damaged = [...lines];
-      damage(damaged, 1 + below(damaged.length - 3), below);
-      const left = await violations(damaged);
-      expect(
-        [...left].filter((one) => !whole.has(one)),
-        `seed ${seed}`,
-      ).toEqual([]);
+      for (const [kind, damage] of Object.entries(DAMAGE)) {
+        const random = randomFrom('damage', seed);
+        const below = (most: number): number => Math.floor(random() * most);
+        const damaged = [...lines];
+        damage(damaged, 1 + below(damaged.length - 3), below);
+        const invented = [...(await violations(damaged))].filter((one) => !whole.has(one));
+        expect(invented, `seed ${seed}: ${kind}`).toEqual([]);
+      }
     }
   });
 });

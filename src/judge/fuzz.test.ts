@@ -3,6 +3,7 @@ import { HistoryBuilder } from '../history/history-builder.fixture.ts';
 import { randomHistory } from '../history/random-history.fixture.ts';
 import type { HistoryEvent } from '../model/event.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
+import { itForSeeds } from '../model/seeds.fixture.ts';
 import { checkHistory, type Judged } from './check-history.ts';
 
 const linesOf = (events: readonly HistoryEvent[]): string[] => events.map((event) => `${JSON.stringify(event)}\n`);
@@ -38,11 +39,11 @@ const sound = linesOf(
 type Mutation = (lines: string[], at: number, random: () => number) => unknown;
 
 describe('whatever the bytes', () => {
-  it('nothing fails where some of them are others, are gone, or stand elsewhere', async () => {
+  itForSeeds('nothing fails where some of them are others, are gone, or stand elsewhere', { quick: 100, full: 300 }, async (turns) => {
     const random = randomFrom('fuzz', 'bytes');
     const below = (most: number): number => Math.floor(random() * most);
     const verdicts = new Set<string>();
-    for (let turn = 0; turn < 300; turn += 1) {
+    for (const turn of turns) {
       const lines = turn % 2 === 0 ? sound : linesOf(randomHistory(turn % 40, { early: 0.2, deaths: true }).events);
       let bytes = Buffer.from(lines.join(''));
       for (let times = below(4); times >= 0; times -= 1) {

@@ -1,8 +1,10 @@
 /** Every recorded history is judged as its pin says. See README.md. */
 import { expect, it } from 'vitest';
+import type { Judged } from '../../src/judge/check-history.ts';
 import { BREACH_NAMES, classOf } from '../../src/model/failures.ts';
 import { historyNames, judgeHistory, pinPath, readPin, storedSize } from './histories.ts';
 import { readIndex } from './index-page.ts';
+import { MUTANTS, misjudges } from './mutants.ts';
 import { missingPairs, nameOf } from './pairs.ts';
 import { pinOf } from './pin.ts';
 
@@ -28,12 +30,28 @@ const names = historyNames();
 const isOld = (name: string): boolean => name.startsWith('before-the-tap/');
 const isOfPair = (name: string): boolean => name.startsWith('built-in/') || isOld(name);
 
-/** In compressed bytes. A few long runs would take much of the default check's time. */
-const LONG = 50_000;
-const isOnlyInFullCheck = (name: string): boolean => isOld(name) || (isOfPair(name) && storedSize(name) > LONG);
+/** In compressed bytes. The longest ninth of the pairs would take about half of the time. */
+const LONG = 20_000;
+/** No other verdict of the default check depends on the checks `grant`, `release` and `thresholds` alone. */
+const NEEDED_BY_MUTANTS = [
+  'before-the-tap/waiter-dies-early.etcd-service',
+  'before-the-tap/late-release.single-plain-del',
+  'before-the-tap/retry-storm-fixed.redlock-reacquire',
+];
+const isOnlyInFullCheck = (name: string): boolean =>
+  (isOld(name) || (isOfPair(name) && storedSize(name) > LONG)) && !NEEDED_BY_MUTANTS.includes(name);
+
+const inDefaultCheck = names.filter((name) => !isOnlyInFullCheck(name));
+
+const judgements = new Map<string, Judged>();
+const judgeOnce = async (name: string): Promise<Judged> => {
+  const judged = judgements.get(name) ?? (await judgeHistory(name));
+  judgements.set(name, judged);
+  return judged;
+};
 
 const isJudgedAsPinned = async (name: string): Promise<void> => {
-  const judged = await judgeHistory(name);
+  const judged = await judgeOnce(name);
   await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(name));
   // Holds and causes stay inside the judge.
   const fields = judged.checks.flatMap(({ findings }) => findings.flatMap(Object.keys));
@@ -42,8 +60,13 @@ const isJudgedAsPinned = async (name: string): Promise<void> => {
   if (isOfPair(name)) expect(judged.asExpected).toBe(true);
 };
 
-it.each(names.filter((name) => !isOnlyInFullCheck(name)))('%s is judged as pinned', isJudgedAsPinned);
+it.each(inDefaultCheck)('%s is judged as pinned', isJudgedAsPinned);
 it.each(names.filter(isOnlyInFullCheck))('%s is judged as pinned', { tags: ['full'] }, isJudgedAsPinned);
+
+it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))('some verdict depends on %s', async (_, mutant) => {
+  for (const name of inDefaultCheck) if (misjudges(mutant, await judgeOnce(name))) return;
+  expect.fail('No verdict changes without it: add a run that shows it.');
+});
 
 it('every built-in pair has a history', () => {
   expect(missingPairs(names).map(nameOf)).toEqual([]);
@@ -54,9 +77,6 @@ it('the index describes every history of a custom lock or a mended verdict', () 
 });
 
 it('every breach appears in some pin', () => {
-  const pins = names
-    .filter((name) => !isOnlyInFullCheck(name))
-    .map(readPin)
-    .join('');
+  const pins = inDefaultCheck.map(readPin).join('');
   expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${classOf(breach)}[,\n]`))).toEqual([]);
 });

@@ -2,8 +2,9 @@
  * Logs whose truth is known, as several machines write them: clocks differ, files are put together, lines get lost. What is reported must have happened, and a
  * long overlap must never pass.
  */
-import { expect, it } from 'vitest';
+import { describe, expect } from 'vitest';
 import { randomFrom } from '../../model/random.ts';
+import { itForSeeds } from '../../model/seeds.fixture.ts';
 import { type Deed, logFile, NOON, verdictOn, WRITERS, type WriterName } from './logs.fixture.ts';
 
 const CLOCKS_DIFFER = 40;
@@ -89,23 +90,25 @@ const FORMS: readonly ((deeds: Lines, below: (most: number) => number) => Lines)
   ],
 ];
 
-it.each(Object.keys(WRITERS) as WriterName[])('neither invents nor hides an overlap in a log as written by %s', async (writer) => {
-  for (let seed = 0; seed < 60; seed += 1) {
-    const { below, deeds } = story(writer, seed);
-    const form = FORMS[seed % FORMS.length] ?? ((all: Lines) => all);
-    const files = form(deeds, below).filter((lines) => lines.length > 0);
-    const logs = files.map((lines, index) => logFile(`${index}.log`, lines.map((deed) => `${WRITERS[writer](deed)}\n`).join('')));
-    const { exitCode, checks } = await verdictOn(logs);
-    const holds = holdsIn(files.flat());
-    const which = `seed ${seed}\n${logs.length} files`;
-    for (const { contenders, key, counts } of checks[0]?.findings ?? []) {
-      if (!counts) continue;
-      const [one, other] = contenders;
-      const really = holds.some((a) => a.who === one && a.key === key && holds.some((b) => b.who === other && overlapOf(a, b) >= 0));
-      expect(really, `${which}: ${one} and ${other} never met`).toBe(true);
+describe.each(Object.keys(WRITERS) as WriterName[])('in a log as written by %s', (writer) => {
+  itForSeeds('no overlap is invented or hidden', { quick: 2 * FORMS.length, full: 60 }, async (seeds) => {
+    for (const seed of seeds) {
+      const { below, deeds } = story(writer, seed);
+      const form = FORMS[seed % FORMS.length] ?? ((all: Lines) => all);
+      const files = form(deeds, below).filter((lines) => lines.length > 0);
+      const logs = files.map((lines, index) => logFile(`${index}.log`, lines.map((deed) => `${WRITERS[writer](deed)}\n`).join('')));
+      const { exitCode, checks } = await verdictOn(logs);
+      const holds = holdsIn(files.flat());
+      const which = `seed ${seed}\n${logs.length} files`;
+      for (const { contenders, key, counts } of checks[0]?.findings ?? []) {
+        if (!counts) continue;
+        const [one, other] = contenders;
+        const really = holds.some((a) => a.who === one && a.key === key && holds.some((b) => b.who === other && overlapOf(a, b) >= 0));
+        expect(really, `${which}: ${one} and ${other} never met`).toBe(true);
+      }
+      const longest = Math.max(0, ...holds.flatMap((one) => holds.map((other) => overlapOf(one, other))));
+      if (longest > CLOCK_ERROR) expect(exitCode, `${which}: an overlap of ${longest} ms`).not.toBe(0);
+      if (longest > 2 * CLOCK_ERROR + CLOCKS_DIFFER) expect(exitCode, `${which}: an overlap of ${longest} ms`).toBe(1);
     }
-    const longest = Math.max(0, ...holds.flatMap((one) => holds.map((other) => overlapOf(one, other))));
-    if (longest > CLOCK_ERROR) expect(exitCode, `${which}: an overlap of ${longest} ms`).not.toBe(0);
-    if (longest > 2 * CLOCK_ERROR + CLOCKS_DIFFER) expect(exitCode, `${which}: an overlap of ${longest} ms`).toBe(1);
-  }
+  });
 });

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../../model/period.ts';
 import { randomFrom } from '../../model/random.ts';
+import { itForSeeds } from '../../model/seeds.fixture.ts';
 import { isoDate, nanos } from '../../model/time.ts';
 import { answerOn, logFile, NOON, verdictOn, verdictOnLines } from './logs.fixture.ts';
 
@@ -147,15 +148,16 @@ describe('a right lock, with machines whose clocks differ by less than the limit
   };
   const inFiles = (logs: readonly string[][]) => ({ pasted: logs.flat(), sorted: logs.flat().toSorted() });
 
-  it.each(['pasted', 'sorted'] as const)('is never violated, and a long overlap always: %s', async (how) => {
-    for (let seed = 0; seed < 60; seed += 1) {
-      expect((await judged(inFiles(logsOf(seed))[how], nanos(CLOCK_ERROR * 1_000))).exitCode, `seed ${seed}`).not.toBe(1);
-      expect(
-        (await judged(inFiles(logsOf(seed, 2.1 * CLOCK_ERROR))[how], nanos(CLOCK_ERROR * 1_000))).exitCode,
-        `planted, seed ${seed}`,
-      ).toBe(1);
-    }
-  });
+  for (const how of ['pasted', 'sorted'] as const)
+    itForSeeds(`is never violated, and a long overlap always: ${how}`, { quick: 15, full: 60 }, async (seeds) => {
+      for (const seed of seeds) {
+        expect((await judged(inFiles(logsOf(seed))[how], nanos(CLOCK_ERROR * 1_000))).exitCode, `seed ${seed}`).not.toBe(1);
+        expect(
+          (await judged(inFiles(logsOf(seed, 2.1 * CLOCK_ERROR))[how], nanos(CLOCK_ERROR * 1_000))).exitCode,
+          `planted, seed ${seed}`,
+        ).toBe(1);
+      }
+    });
 });
 
 it.each([

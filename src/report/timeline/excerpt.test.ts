@@ -5,11 +5,13 @@ import { millis } from '../../model/time.ts';
 import { result } from '../result.fixture.ts';
 import { timelineOf } from './excerpt.ts';
 
-/** More turns than a report draws, with `between` in their middle. */
+const MOST_LINES = 5_000;
+
+/** More lines than are drawn, with `between` in their middle. */
 const long = (between: (story: HistoryBuilder) => void): HistoryBuilder => {
   const story = new HistoryBuilder({ ttl: 10_000 });
   const turns = (): void => {
-    for (let turn = 0; turn < 4_500; turn += 1) story.turn(turn % 2 === 0 ? 'c1' : 'c2').refused('c3');
+    for (let turn = 0; turn < 450; turn += 1) story.turn(turn % 2 === 0 ? 'c1' : 'c2').refused('c3');
   };
   story
     .wait(2_000)
@@ -26,7 +28,7 @@ const long = (between: (story: HistoryBuilder) => void): HistoryBuilder => {
 const draw = async (story: HistoryBuilder) => {
   const events = story.finish();
   const { checks, events: lines } = await checkHistory(bytesOf(events));
-  return { events, timeline: await timelineOf(result({ checks, events: lines }), bytesOf(events)) };
+  return { events, timeline: await timelineOf(result({ checks, events: lines }), bytesOf(events), MOST_LINES) };
 };
 
 describe('of a long history', () => {
@@ -34,7 +36,7 @@ describe('of a long history', () => {
     const { events, timeline } = await draw(
       long((story) => story.acquireAndEnter('c1').wait(50).acquireAndEnter('c2').wait(50).exitAndRelease('c1').exitAndRelease('c2')),
     );
-    expect(events.length).toBeGreaterThan(50_000);
+    expect(events.length).toBeGreaterThan(MOST_LINES);
     const [{ key, lanes, overlaps } = { key: '', lanes: [], overlaps: [] }, ...more] = timeline?.keys ?? [];
     expect([key, more]).toEqual([KEY, []]);
     expect(overlaps).toMatchObject([{ contenders: ['c1', 'c2'], certain: true }]);
@@ -42,7 +44,7 @@ describe('of a long history', () => {
     expect(lanes.flatMap(({ segments }) => segments).length).toBeLessThan(1_000);
     const invoked = events.find(({ type }) => type === 'invoke')?.at ?? 0;
     expect(timeline?.zero).toBe(invoked);
-    expect(millis((timeline?.from ?? 0) - invoked)).toBeGreaterThan(20_000);
+    expect(millis((timeline?.from ?? 0) - invoked)).toBeGreaterThan(2_000);
     // What was healed long before is not there, and what still lasts is.
     expect(timeline?.nemesis.map(({ label }) => label)).toEqual(['cut it']);
   });

@@ -240,7 +240,7 @@ it('counts from the first stay where no attempt is told, whatever clock that is 
   expect(timeline).toMatchObject({ zero: 7e15, from: 7e15, to: 7e15 + 1e9 });
 });
 
-it('comes to an end for very many keys', () => {
+it('comes to an end for very many keys', { tags: ['full'] }, () => {
   const story = new HistoryBuilder();
   for (let key = 0; key < 40_000; key += 1) {
     const who = key % 2 === 0 ? 'c1' : 'c2';

@@ -4,6 +4,7 @@ import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import { redlock } from '../../locks/built-in/redis/redlock.ts';
 import type { CustomLock, LockTraits } from '../../model/custom-lock.ts';
 import { faultsOf } from '../../model/scenario.ts';
+import { itForSeeds } from '../../model/seeds.fixture.ts';
 import { customLockDefinition } from '../planning/custom-lock-definition.ts';
 import { completeScenario, mistakesIn } from '../planning/scenario-file/check-scenario.ts';
 import { type HuntProfile, profileOf } from './profile.ts';
@@ -34,16 +35,17 @@ const LOCKS = [
 describe('drawn schedules', () => {
   const profile = profileOf(redlock, undefined);
 
-  it.each(LOCKS)('fit $name', (lock) => {
-    const own = profileOf(lock, undefined);
-    for (const schedule of schedulesOn(own, 100)) {
-      const { story } = planStory(storyOf(schedule, own), { lock, topology: own.topology }, 'a');
-      expect(faultsOf(story)).toMatchObject(schedule.faults.map(({ fault }) => fault));
-    }
-  });
+  for (const lock of LOCKS)
+    itForSeeds(`fit ${lock.name}`, { quick: 30, full: 100 }, (seeds) => {
+      const own = profileOf(lock, undefined);
+      for (const schedule of schedulesOn(own, seeds.length)) {
+        const { story } = planStory(storyOf(schedule, own), { lock, topology: own.topology }, 'a');
+        expect(faultsOf(story)).toMatchObject(schedule.faults.map(({ fault }) => fault));
+      }
+    });
 
-  it('are read from a file as they were written', () => {
-    for (const schedule of schedulesOn(profile, 100)) {
+  itForSeeds('are read from a file as they were written', { quick: 30, full: 100 }, (seeds) => {
+    for (const schedule of schedulesOn(profile, seeds.length)) {
       const scenario = {
         name: 'found',
         sentence: 'One: two.',

@@ -120,13 +120,9 @@ export const named = (
   names: readonly string[],
   { isValid = () => true, share = USUAL }: NamedOptions = {},
 ): readonly string[] => {
-  const counts = new Map<string, number>();
-  for (const { record } of samples)
-    for (const [name, value] of Object.entries(record))
-      if (rankIn(names, name) !== -1 && value !== '' && isValid(value)) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return [...counts]
-    .filter(([, count]) => count >= share * samples.length)
-    .map(([name]) => name)
+  const countOf = (field: string): number => samples.filter(({ record }) => record[field] && isValid(record[field])).length;
+  return [...new Set(samples.flatMap(({ record }) => Object.keys(record)))]
+    .filter((field) => rankIn(names, field) !== -1 && countOf(field) >= Math.max(1, share * samples.length))
     .toSorted((one, other) => rankIn(names, one) - rankIn(names, other));
 };
 
