@@ -21,10 +21,10 @@ const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 /** Copies that take turns get so many turns to work, and at least this time. */
 const [TURNS, LEAST_TIME_FOR_TURNS] = [4, 4_000];
 /** Jobs that have piled up during the start are done within this time. */
-const BACKLOG: Millis = 1_000;
+export const BACKLOG: Millis = 1_000;
 
 export interface ReadinessOptions {
-  readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'states'>;
+  readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable'>;
   readonly clock: Clock;
   /** Whether the copy's log has yet to say that it follows a leader. */
   readonly isUnannounced: (copy: string) => boolean;
@@ -84,7 +84,7 @@ export class Readiness {
     if (connectedAt === undefined) return false;
     if (isUnannounced(copy) && millis(clock.now() - connectedAt) < ANNOUNCEMENT_LIMIT) return false;
     const cpu = contenders.cpu(copy);
-    const isResting = cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.states(copy).includes('R');
+    const isResting = cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.isRunnable(copy);
     return isResting || cpu >= (this.#startCost ?? Number.POSITIVE_INFINITY);
   }
 }

@@ -129,9 +129,7 @@ class Patience {
     const reruns = bed.events.filter(({ type }) => type === 'rerun').length;
     if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
       const cpu = bed.contenders.cpu(FIRST_COPY);
-      // On a busy machine, a program that starts gets little time, and waits for more.
-      const isResting =
-        cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) && !bed.contenders.states(FIRST_COPY).includes('R');
+      const isResting = cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) && !bed.contenders.isRunnable(FIRST_COPY);
       const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
       if (reruns > 0 || isResting || hasAnswered) this.#readyAt = now;
       this.#last = { at: now, cpu };

@@ -208,6 +208,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return [...processTable.statesOfGroup(member.pid), ...ofStrays];
   }
 
+  /** On a busy machine, a program that works gets little CPU time, and waits for more. */
+  isRunnable(name: string): boolean {
+    const group = this.#living(name)?.pid;
+    return group !== undefined && processTable.isRunnable(group);
+  }
+
   /** CPU time of all processes that the contender has started. */
   cpu(name: string): Millis {
     const group = this.#living(name)?.pid;

@@ -1,9 +1,9 @@
 /** Information on the processes of this machine, from /proc or, if there is none (macOS), from `ps`. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { Millis } from '../../model/time.ts';
 import { everyPid, membersOf } from './group-members.ts';
-import { procStat } from './proc-stat.ts';
+import { procStat, stateIn } from './proc-stat.ts';
 
 interface Relations {
   readonly pid: number;
@@ -20,6 +20,8 @@ export interface ProcessTable {
   stateOf(pid: number): string | undefined;
   /** The state of each process in the group. Slow: it reads all processes. */
   statesOfGroup(group: number): string[];
+  /** Whether a thread of the group runs, or waits for a processor. */
+  isRunnable(group: number): boolean;
   /** The CPU time of the group's processes without its leader. */
   cpuOfMembers(leader: number): Millis;
   /** Of all processes. Slow. */
@@ -36,6 +38,15 @@ const commandOf = (pid: number): string => {
   }
 };
 
+/** A process shows the state of its first thread, and that of a JVM always sleeps. */
+const hasRunnableThread = (pid: number): boolean => {
+  try {
+    return readdirSync(`/proc/${pid}/task`).some((id) => stateIn(readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8')) === 'R');
+  } catch {
+    return true; // a thread has just ended, so it ran
+  }
+};
+
 export const fromProc: ProcessTable = {
   startOf(pid) {
     const stat = procStat(pid);
@@ -43,6 +54,7 @@ export const fromProc: ProcessTable = {
   },
   stateOf: (pid) => procStat(pid)?.state,
   statesOfGroup: (group) => [...membersOf([group]).values()].map(({ state }) => state).filter((state) => state !== 'Z'),
+  isRunnable: (group) => [...membersOf([group]).keys()].some(hasRunnableThread),
   cpuOfMembers: (leader) => [...membersOf([leader])].reduce((sum, [pid, { cpu }]) => (pid === leader ? sum : sum + cpu), 0),
   relations: () =>
     everyPid().flatMap((pid) => {
@@ -84,6 +96,7 @@ export const fromPs: ProcessTable = {
   stateOf: (pid) => ps(['pid', 'stat'], '-p', String(pid))[0]?.[1].slice(0, 1),
   statesOfGroup: (group) =>
     ps(['pgid', 'stat'], '-ax').flatMap(([id, state]) => (Number(id) === group && !state.startsWith('Z') ? [state.slice(0, 1)] : [])),
+  isRunnable: (group) => fromPs.statesOfGroup(group).includes('R'),
   cpuOfMembers: (leader) =>
     ps(['pid', 'pgid', 'time'], '-ax').reduce((sum, [pid, rest]) => {
       const [group, time = ''] = rest.split(/\s+/);
