@@ -10,8 +10,11 @@ export const WORK_URL = 'WORK_URL';
 /** How long the test lets a call to the work address last, unless a story keeps its holder inside. */
 export const USUAL_WORK: Millis = 200;
 
-/** The longest wait for another copy to take over from a dead holder. It covers a lease of a minute. */
-export const TAKEOVER_LIMIT: Millis = 65_000;
+/** The longest wait for work that is due. It covers a timer or a lease of a minute. */
+export const WORK_LIMIT: Millis = 65_000;
+
+/** The longest wait for another copy to take over from a dead holder. `ttl`: the lease that the user has stated, or that was measured. */
+export const takeoverLimitOf = (ttl: Millis = 0): Millis => Math.max(WORK_LIMIT, 2 * ttl);
 
 /** No lock in use has a shorter lease. An earlier takeover shows a lock that ends with its holder. */
 export const SHORTEST_LEASE: Millis = 1_000;
@@ -20,7 +23,7 @@ export const SHORTEST_LEASE: Millis = 1_000;
 export interface ApplicationTraits {
   /** The longest time for which the work rested between two holds. A free lock is taken within about this time. */
   readonly interval: Millis;
-  /** How soon another copy took over from a killed holder. `null`: none did within `TAKEOVER_LIMIT`. Absent if it was not measured. */
+  /** How soon another copy took over from a killed holder. `null`: none did within the limit. Absent if it was not measured. */
   readonly takeover?: Millis | null;
   /** Both copies got work, without a fault. */
   readonly takesTurns?: true;
@@ -38,6 +41,7 @@ export interface Application extends ApplicationTraits {
   readonly callsWork: boolean;
   /** The measured lease. Undefined if the lock ends with its holder, or was not seen to end. */
   readonly lease: Millis | undefined;
+  readonly takeoverLimit: Millis;
   /** A holder kept its lock through long work. */
   readonly renews: boolean;
   /** How long a holder can be inside. Infinite with the work address, and for a leader. */

@@ -1,5 +1,5 @@
 /** A custom lock: its source, and the traits that a preflight finds out. */
-import type { Application } from './application.ts';
+import { type Application, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { JobLock } from './job-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
@@ -117,6 +117,7 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
     ...application,
     callsWork,
     lease: fixedLease(traits),
+    takeoverLimit: takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl),
     renews: traits.renews === true,
     longestHold: callsWork || log?.leader ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
     isLeader: log?.leader !== undefined || traits.contract?.leader === true,

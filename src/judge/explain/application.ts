@@ -27,7 +27,9 @@ export const describeApplicationOverlap = ({ inside, entering }: Overlap, narrat
 export const describeApplicationPass = (values: CheckResult['values'], { facts }: Narrator): string[] => {
   const { holder, end, grants, stayMillis, takeoverMillis } = values;
   const key = facts.run.begin.application?.leads ? 'the leadership' : values['key'];
-  const faults = facts.faults.map(({ words }) => `"${words}"`);
+  const hold = facts.run.holds.all.find(({ enterLine }) => enterLine === values['line']);
+  const during = facts.faults.filter(({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt);
+  const faults = during.map(({ words }) => `"${words}"`);
   const through = faults.length > 0 ? ` through ${list(faults)}` : '';
   const stay = duration(Number(stayMillis));
   const takeover = takeoverMillis === undefined ? '' : ` Another copy took over ${duration(Number(takeoverMillis))} later.`;

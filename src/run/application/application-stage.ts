@@ -1,17 +1,20 @@
 /** What the nemesis gets for a run of an application: copies that are ready, and a way to keep a holder inside. */
 import { startsWithStory } from '../../model/application.ts';
+import { pause } from '../../model/deadline.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../model/service.ts';
 import type { ServiceRun } from '../service/stage.ts';
 import type { ServiceWitness } from '../service/witnesses.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
 import { ApplicationDetention } from './application-detention.ts';
-import { Readiness } from './readiness.ts';
+import { BACKLOG, Readiness } from './readiness.ts';
 
 interface StageOptions {
   readonly service: ServiceTraits;
   /** The copies that start at once. */
   readonly copies: readonly string[];
+  /** Its work is due once in a period. */
+  readonly isPeriodic: boolean;
   readonly history: LiveHistory;
   readonly witness: ServiceWitness;
   readonly contenders: Contenders;
@@ -22,6 +25,7 @@ interface StageOptions {
 export const applicationStage = ({
   service,
   copies,
+  isPeriodic,
   history: { watch, clock, writer },
   witness,
   contenders,
@@ -39,6 +43,7 @@ export const applicationStage = ({
       if (application && !startsWithStory(application)) {
         await readiness.of(copies, { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork }, signal);
         if (application.takesTurns && hasOwnWork) await readiness.afterTurns(copies, application.interval, signal);
+        else if (isPeriodic) await pause(BACKLOG, signal);
         writer.append({ type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' }, clock.now());
       }
       return { key: '', contenders, watch, detainer, go: async () => {} };

@@ -1,5 +1,5 @@
 /** The parts from which the stories for an application are made. */
-import { type Application, certainLeaseOf, patienceOf, TAKEOVER_LIMIT, USUAL_WORK } from '../../model/application.ts';
+import { type Application, certainLeaseOf, patienceOf, USUAL_WORK } from '../../model/application.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import type { FaultSpec, Step, Story } from '../../model/scenario.ts';
 
@@ -43,14 +43,14 @@ interface Outline {
 }
 
 export const story = (application: Application, { steps, expect, unhealed, meeting, copies = 2 }: Outline): Story => {
-  const { lease = certainLeaseOf(application), period, interval, worksOnce, isLeader, longestHold } = application;
+  const { lease = certainLeaseOf(application), period, interval, worksOnce, isLeader, longestHold, takeoverLimit } = application;
   // A leader's log shows no further grant, and neither does work that is done only once.
   const isLast = worksOnce || (isLeader && !application.callsWork) || (period ?? interval) > SHORT_PERIOD;
   const hold = Number.isFinite(longestHold) ? Math.min(longestHold, lease) : USUAL_WORK;
   return {
     workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
     steps,
-    recovery: { grants: isLast ? 0 : 2, within: TAKEOVER_LIMIT + 2 * interval, ...(unhealed && { unhealed }) },
+    recovery: { grants: isLast ? 0 : 2, within: takeoverLimit + 2 * interval, ...(unhealed && { unhealed }) },
     coverage: { faultsMeetLiveLock: meeting ?? true },
     expect,
   };
@@ -61,11 +61,15 @@ type FaultStep = Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for
 /** `before` and `sequel` are the steps around the fault. */
 export type Around = Omit<Outline, 'steps'> & { readonly before?: readonly Step[]; readonly sequel?: readonly Step[] };
 
-/** The holder stays through a fault that is not to end its lock. */
-export const undisturbed = (application: Application, fault: FaultStep, { before = [], sequel = [], ...outline }: Around): Story => {
+/** The holder stays through a fault that is not to end its lock. `holder`: how its `enter` is awaited, if not any will do. */
+export const undisturbed = (
+  application: Application,
+  fault: FaultStep,
+  { before = [], sequel = [], holder, ...outline }: Around & { readonly holder?: Pick<Step, 'when'> },
+): Story => {
   const stay = safeStayOf(application);
   const atMost = application.renews && !application.hangsUpAfter ? stay + 2 * SLACK : stay;
-  const steps = [...before, { ...onHolder(application, fault.name, atMost), ...fault }, ...sequel, watch(stay), linger];
+  const steps = [...before, { ...onHolder(application, fault.name, atMost), ...holder, ...fault }, ...sequel, watch(stay), linger];
   return story(application, { steps, meeting: [fault.name], ...outline });
 };
 

@@ -9,6 +9,7 @@ const QUEUE: Application = {
   callsWork: true,
   lease: 5_000,
   takeover: 5_000,
+  takeoverLimit: 65_000,
   renews: true,
   interval: 500,
   longestHold: Number.POSITIVE_INFINITY,
@@ -35,6 +36,10 @@ const SCHEDULED: Application = { ...QUEUE, lease: undefined, renews: false, inte
 
 it.each(['sentinel', 'postgresql'] as const)('asks a scheduled job all eight questions on %s', (on) => {
   expect(questionsOf(SCHEDULED, on).size).toBe(8);
+});
+
+it("asks for a failover on the user's own servers", () => {
+  expect(questionsOf(QUEUE, 'other')).toContain('failover');
 });
 
 it('asks a lock without a lease all but one', () => {

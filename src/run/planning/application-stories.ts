@@ -2,7 +2,7 @@
  * The stories for an application. Its copies work as they please, so each story waits for any holder, keeps it inside, and injects a fault. Then it
  * watches whether another copy enters. All times follow from what the preflight has measured.
  */
-import { type Application, endsWithHolder, longWorkOf, patienceOf, TAKEOVER_LIMIT, USUAL_WORK } from '../../model/application.ts';
+import { type Application, endsWithHolder, longWorkOf, patienceOf, USUAL_WORK } from '../../model/application.ts';
 import { type Expectation, holds, mayViolate, violates } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../model/scenario.ts';
@@ -56,13 +56,18 @@ const longWork: ForApplication = (application) => {
   return cannotStay(application, time) ?? { ...base, workload: { ...base.workload, hold: [time, time] } };
 };
 
+const killOfHolder = (application: Application): Step => ({
+  ...onHolder(application, 'kill', SLACK),
+  inject: { kind: 'kill-contender', contender: 'the holder' },
+});
+
 const killHolder: ForApplication = (application) => {
-  const { takeover } = application;
-  const kill: Step = { ...onHolder(application, 'kill', SLACK), inject: { kind: 'kill-contender', contender: 'the holder' } };
+  const { takeover, takeoverLimit } = application;
+  const kill = killOfHolder(application);
   const expect = holds('the lock of a dead holder ends by itself');
-  if (takeover !== null) return story(application, { steps: [kill, watch(TAKEOVER_LIMIT + application.interval)], expect, unhealed: true });
+  if (takeover !== null) return story(application, { steps: [kill, watch(takeoverLimit + application.interval)], expect, unhealed: true });
   // The preflight has seen no takeover. Here that becomes a finding.
-  return { ...story(application, { steps: [kill], expect }), recovery: { grants: 1, within: TAKEOVER_LIMIT, unhealed: true } };
+  return { ...story(application, { steps: [kill], expect }), recovery: { grants: 1, within: takeoverLimit, unhealed: true } };
 };
 
 /** The holder is held up until a rival has entered, or cannot enter any more. */
@@ -103,7 +108,9 @@ const latency: ForApplication = (application) => {
   if (application.period !== undefined)
     return withLateCopies(application, { late: [LATE_REQUEST] }, { expect: holds('the lock of a period outlasts its job') });
   const slow = { name: 'slow', inject: { kind: 'latency', nodes: 'all', latency: 100, jitter: 40, direction: 'both' } } as const;
-  const stay = safeStayOf(application);
+  // The delays before and after a hold use up a part of a lease that is not renewed.
+  const safeStay = safeStayOf(application);
+  const stay = application.renews ? safeStay : Math.min(safeStay, Math.max(Math.round(safeStay / 2), application.interval + 1_000));
   const steps = [{ ...slow, when: NOW }, { ...onHolder(application, 'inside', stay), let: [] }, watch(stay)];
   // Work that is done only once must not begin before the links are slow.
   if (application.worksOnce) return undisturbed(application, slow, { expect: holds('the lease is longer than the delays') });
@@ -118,7 +125,7 @@ const delayedRelease: ForApplication = (application) => {
   if (lease === undefined) return 'needs a lock that ends while its holder is cut off, and no lease was measured';
   const stay = safeStayOf(application);
   const steps: Step[] = [
-    { ...onHolder(application, 'cut', SLACK), detain: { gate: 'exit', until: 'done', atMost: SLACK }, inject: CUT },
+    { ...onHolder(application, 'cut', stay), detain: { gate: 'exit', until: 'done', atMost: stay }, inject: CUT },
     { name: 'back', when: RIVAL_ENTERS, limit: 2 * patienceOf(application), detain: keep(stay), heal: ['cut'] },
     watch(stay),
     linger,
@@ -153,7 +160,9 @@ const crashRestart: ForApplication = (application, topology) => {
 const failover: ForApplication = (application, topology) => {
   if (!can(topology, 'succession') && topology !== 'independent') return undefined;
   const replicates = can(topology, 'replication');
-  const cut: Step = { name: 'cut', when: NOW, inject: { kind: 'cut-replication' } };
+  // A lock that never ends would stay on the replicas for good, if they were cut off during a hold.
+  const isEndless = application.takeover === null && !application.isLeader;
+  const cut: Step = { name: 'cut', when: isEndless ? { on: 'event', type: 'exit' } : NOW, limit: SLACK, inject: { kind: 'cut-replication' } };
   // An operator promotes at once: the servers might take longer than a short lease.
   const takeover: Step = { name: 'takeover', when: NOW, inject: { kind: 'planned-failover' }, limit: SLACK };
   const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: SLACK };
@@ -161,8 +170,27 @@ const failover: ForApplication = (application, topology) => {
   const sequel = isRedlock ? [] : replicates ? [takeover, promotion] : [promotion];
   const expect = isRedlock ? holds('a majority still has the key') : afterLossOfServer(topology, 'the promoted replica lacks the lock');
   const crash = { name: 'crash', inject: { kind: 'kill', nodes: isRedlock ? 'minority' : 'primary' } } as const;
-  const before = replicates && !application.worksOnce ? [cut] : [];
-  return onServers(application, crash, { before, sequel, expect, unhealed: true });
+  const { worksOnce, lease, period } = application;
+  const around = { before: replicates && !worksOnce ? [cut] : [], sequel, expect, unhealed: true } as const;
+  if (around.before.length === 0 || lease === undefined || period !== undefined) return onServers(application, crash, around);
+  // At just any moment, the replicas might keep an earlier holder's lock, or lack the job too. Here they have the job of a dead holder, with a lock
+  // that has ended, and miss only the takeover.
+  const afterTakeover = { ...around, before: [killOfHolder(application), cut], holder: { when: RIVAL_ENTERS }, copies: 3 };
+  return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, crash, afterTakeover);
+};
+
+/** Nothing shows which of the user's servers is the primary. Each stays down until the work has gone on without it, or could have. */
+const eachInTurn: ForApplication = (application, topology) => {
+  if (topology !== 'other' || application.worksOnce || application.period !== undefined) return undefined;
+  const stay = safeStayOf(application);
+  const steps: Step[] = [
+    { name: 'works', when: { on: 'event', type: 'exit', count: 2 }, limit: application.takeoverLimit, let: [] },
+    { ...onHolder(application, 'crash', stay), inject: { kind: 'kill', nodes: 'this server' } },
+    watch(stay),
+    { name: 'back', when: { on: 'previous', plus: application.interval + 2_000 }, heal: ['crash'], limit: SLACK },
+  ];
+  const expect = afterLossOfServer(topology, 'the other servers may lack the lock', mayViolate);
+  return cannotStay(application, USEFUL_HOLD) ?? { ...story(application, { steps, expect }), inTurn: true };
 };
 
 const clockJump: ForApplication = (application, topology) => {
@@ -186,5 +214,6 @@ export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   'delayed-release': delayedRelease,
   'crash-restart': crashRestart,
   failover,
+  'each-in-turn': eachInTurn,
   'clock-jump': clockJump,
 };

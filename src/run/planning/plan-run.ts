@@ -84,7 +84,9 @@ const planForApplication = (
   checkServers(scenario.name, { story: base, topology, lock, externalServers: overrides.externalServers });
   const { contract } = lock;
   const expected: Story = {
+    // It keeps `inTurn`, which decides its question.
     ...base,
+    ...withTurns(base, lock.customLock?.traits.serverNames ?? []),
     workload: { ...base.workload, ...(contract && { contract }) },
     expect: holds('nothing else is known of it'),
   };

@@ -2,7 +2,7 @@
  * Finds out how the lock of an application behaves, by experiments on two copies. It watches their pace, kills a holder and times the takeover, and
  * then keeps a holder inside for longer than that. None of this needs to know the lock, its server or its protocol.
  */
-import { type ApplicationTraits, longWorkOf, SHORTEST_LEASE, TAKEOVER_LIMIT, USUAL_WORK } from '../../model/application.ts';
+import { type ApplicationTraits, longWorkOf, SHORTEST_LEASE, takeoverLimitOf, USUAL_WORK, WORK_LIMIT } from '../../model/application.ts';
 import type { Contract } from '../../model/contract.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -31,6 +31,8 @@ export interface Experiment {
   readonly contract: Contract | undefined;
   /** An earlier preflight has seen that the work is done only once. Both copies start together, and the first hold is yet to come. */
   readonly worksOnce: boolean;
+  /** LOCK_TTL_MS of its copies. */
+  readonly askedTtl: Millis;
   readonly signal: AbortSignal;
 }
 
@@ -117,7 +119,7 @@ export class ApplicationExperiments {
     if (pace?.overlaps) return { ownTtl: null, jobDuration, application: known({}) };
 
     const { victim, heir } = await this.#killHolder(interval);
-    if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key);
+    if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key, takeoverLimitOf(this.#options.askedTtl));
     if (!heir) return { ownTtl: null, renews: true, jobDuration, application: known({ takeover: null }) };
     const takeover = Math.ceil(millis(heir.at - victim.at));
     const isLease = (time: Millis): boolean => time > Math.max(SHORTEST_LEASE, (isLeader ? 0 : interval) + LEASE_MARGIN);
@@ -149,7 +151,7 @@ export class ApplicationExperiments {
     const { bed } = this.#options;
     bed.mark();
     let reruns = 0;
-    const again = await bed.next('its next hold', (event) => isEnter(event) || (event.type === 'rerun' && ++reruns > 2), TAKEOVER_LIMIT);
+    const again = await bed.next('its next hold', (event) => isEnter(event) || (event.type === 'rerun' && ++reruns > 2), WORK_LIMIT);
     if (!again || !isEnter(again)) throw new WorkIsDone(this.#options.service);
     await this.#start(SECOND_COPY);
     await this.#readiness.afterTurns([SECOND_COPY], 0, this.#options.signal);
@@ -158,7 +160,7 @@ export class ApplicationExperiments {
     let holds = 0;
     await this.#next('both copies to work', () => ++holds >= CALM_HOLDS, CALM_TIME);
     holds = 0;
-    await this.#next('both copies to work', () => ++holds >= 2, 2 * TAKEOVER_LIMIT);
+    await this.#next('both copies to work', () => ++holds >= 2, 2 * WORK_LIMIT);
     return paceOf(bed.events, since);
   }
 
@@ -176,12 +178,15 @@ export class ApplicationExperiments {
   }
 
   async #killHolder(interval: Millis): Promise<{ readonly victim: Enter; readonly heir: Enter | undefined }> {
-    const { bed } = this.#options;
+    const { bed, askedTtl } = this.#options;
     const victim = await this.#holder();
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean => enter.key === victim.key && copyOf(enter) !== copyOf(victim);
-    return { victim, heir: await this.#next('another copy to take over from a killed holder', isHeir, TAKEOVER_LIMIT + interval) };
+    return {
+      victim,
+      heir: await this.#next('another copy to take over from a killed holder', isHeir, takeoverLimitOf(askedTtl) + interval),
+    };
   }
 
   /** A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir. */
@@ -203,17 +208,21 @@ export class ApplicationExperiments {
   }
 }
 
-const nothingShared = (key: string): UsageError =>
+const nothingShared = (key: string, limit: Millis): UsageError =>
   new UsageError(
-    `no two copies ever worked on the same key, and none took over ${key} within ${duration(TAKEOVER_LIMIT)} after its holder was killed, so no overlap could show`,
+    `no two copies ever worked on the same key, and none took over ${key} within ${duration(limit)} after its holder was killed, so no overlap could show`,
     {
-      hint: 'Use the name of the work that must not run twice as its key. If a queue hands out a lost job again later, shorten that timeout.',
+      hint: 'Use the name of the work that must not run twice as its key. If a queue hands out a lost job again later, shorten that timeout, or state it: --ttl 120000.',
     },
   );
 
-export const measuredInWords = ({ ownTtl, renews, application: { takeover, hangsUpAfter } }: Measured, callsWork = false): string[] => {
+export const measuredInWords = ({ ownTtl, renews, application }: Measured, { service: { callsWork }, askedTtl }: Experiment): string[] => {
+  const { takeover, hangsUpAfter } = application;
   if (takeover === undefined) return [];
-  if (takeover === null) return [`No copy took over within ${duration(TAKEOVER_LIMIT)} after a holder was killed.`];
+  if (takeover === null)
+    return [
+      `No copy took over within ${duration(takeoverLimitOf(askedTtl))} after a holder was killed. If its lease is longer, state it with --ttl.`,
+    ];
   const longWork =
     hangsUpAfter !== undefined
       ? ` Its client gives up a call after ${duration(hangsUpAfter)}.`

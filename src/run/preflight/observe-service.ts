@@ -56,8 +56,9 @@ export const observeApplication = async (
   const shown = log?.leader ? 'its log shows its leader' : `its log shows holds of ${duration(log?.usualHold ?? 0)}`;
   if (!worksOnce)
     say(`${name} is judged by its work: ${log ? shown : service.callsWork ? 'it calls the work address' : 'it writes the events file'}.`);
-  const measured = await new ApplicationExperiments({ bed, witness, service, contract, worksOnce, signal }).measure();
-  for (const line of measuredInWords(measured, service.callsWork)) say(line);
+  const experiment = { bed, witness, service, contract, worksOnce, askedTtl, signal };
+  const measured = await new ApplicationExperiments(experiment).measure();
+  for (const line of measuredInWords(measured, experiment)) say(line);
   const { application, ...lease } = measured;
   const word = bed.events.find((event) => event.type === 'enter')?.key ?? '';
   const traits = { word, key: '', extends: false, sameValue: false, fenced: false, askedTtl };

@@ -37,7 +37,8 @@ export const openServiceRun = async (
   const options = customLock.source.service ?? {};
   const witness = await openWitness({ service, options, history, copies: begin.contenders, addresses, logs, quorum: grantsNeeded(begin) });
   const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
-  if (service.application) return applicationStage({ service, copies, history, witness, contenders, signal });
+  const isPeriodic = begin.contract?.oncePer !== undefined;
+  if (service.application) return applicationStage({ service, copies, isPeriodic, history, witness, contenders, signal });
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
   const steering =
     steeringOf(customLock.traits) === 'gates'

@@ -10,6 +10,7 @@ import { processOf } from '../../../model/life.ts';
 import { span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
+import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
@@ -59,8 +60,8 @@ export class ApplicationCoverage implements CoverageRule {
   readonly #run: RunState;
   /** A free lock was taken within this time. */
   readonly #interval: Nanos;
-  /** The hold that the story detained last. The run is about it. */
-  #subject: Hold | undefined;
+  /** The holds that the story detained. The run is about the last one, and about each that lost a server. */
+  readonly #detained: Hold[] = [];
   readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
   /** A leader stays beyond the last step, and so through the healing of the faults that the story has left in place. */
   #lastStepAt: Nanos = 0;
@@ -72,7 +73,8 @@ export class ApplicationCoverage implements CoverageRule {
 
   readonly on: Handlers = {
     kept: ({ op }) => {
-      this.#subject = this.#run.holds.all.findLast((hold) => hold.op === op);
+      const hold = this.#run.holds.all.findLast((one) => one.op === op);
+      if (hold) this.#detained.push(hold);
     },
     milestone: ({ what, at }) => {
       if (what === 'triggered') this.#lastStepAt = at;
@@ -83,7 +85,7 @@ export class ApplicationCoverage implements CoverageRule {
   };
 
   outcomeOf(fault: FaultSpan): FaultOutcome {
-    const met = this.#run.holds.all.some((hold) => meets(fault, hold));
+    const met = (effectsOf(fault.kind).silencesNode ? this.#detained : this.#run.holds.all).some((hold) => meets(fault, hold));
     return { met, gap: met ? undefined : `"${fault.words}" met no copy at work.` };
   }
 
@@ -98,6 +100,8 @@ export class ApplicationCoverage implements CoverageRule {
         : `No other copy took over ${hold.key}, although other work went on.`;
     const tested = { hold, successors, during, own };
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
+    if (this.#run.servers.promotion && during.some(({ kind, injectAt }) => effectsOf(kind).cutsReplication && injectAt < hold.enterAt))
+      return `The new primary never heard of ${copyOf(hold)}'s lock, so that lock kept no rival out. An older lock or a lost job may have done so.`;
     const from = this.#testBeganAt(tested);
     const { session, earliestExpiry } = this.#run.lock;
     const needed = Math.max(this.#interval, this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0);
@@ -135,9 +139,13 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   #hadRival({ hold, successors, during }: TestedHold, from: Nanos): boolean {
+    const hasLostServer = during.some(({ kind }) => effectsOf(kind).silencesNode);
+    // A reply in an unknown protocol may be an error. Only work shows that the servers were able to grant a lock.
+    if (hasLostServer && this.#run.begin.topology === 'other')
+      return this.#run.holds.all.some(({ enterAt }) => enterAt > from && enterAt < hold.endAt + this.#interval + BUSY_DELAY);
     const hasAsked = this.#replies.some(({ copy, at }) => copy !== copyOf(hold) && at > from && at < hold.endAt);
     // A waiter that blocks on the server sends nothing. It shows itself when it takes over.
-    return hasAsked || (successors.has(hold) && during.every(({ kind }) => !effectsOf(kind).silencesNode));
+    return hasAsked || (successors.has(hold) && !hasLostServer);
   }
 
   #tooShortInWords(hold: Hold, from: Nanos, needed: Nanos): string {
@@ -155,11 +163,13 @@ export class ApplicationCoverage implements CoverageRule {
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { all } = this.#run.holds;
-    const subject = this.#subject;
+    const subject = this.#detained.at(-1);
     const successors = successorsIn(all);
     const ofFaults = [...faults.gaps, ...faults.neverInjected];
-    const untested = subject ? this.#whyUntested(subject, successors, before) : 'No holder was tested.';
-    const gaps = ofFaults.length > 0 || untested === undefined ? ofFaults : [untested];
+    const losses = this.#run.faults.all.filter(({ kind }) => effectsOf(kind).silencesNode);
+    const tested = this.#detained.filter((hold) => hold === subject || losses.some((fault) => meets(fault, hold)));
+    const untested = subject ? tested.flatMap((hold) => this.#whyUntested(hold, successors, before) ?? []) : ['No holder was tested.'];
+    const gaps = ofFaults.length > 0 ? ofFaults : untested;
     const successor = subject && successors.get(subject);
     const length = subject ? subject.endAt - subject.enterAt : 0;
     return {
@@ -169,7 +179,7 @@ export class ApplicationCoverage implements CoverageRule {
         attempts: null,
         contended: Number(gaps.length === 0),
         stayMillis: Math.round(millis(length)),
-        ...(subject && { holder: copyOf(subject), key: subject.key, end: this.#endOf(subject) }),
+        ...(subject && { holder: copyOf(subject), line: subject.enterLine, key: subject.key, end: this.#endOf(subject) }),
         ...(subject && successor && { takeoverMillis: Math.round(millis(successor.enterAt - subject.endAt)) }),
       },
       gaps,

@@ -81,7 +81,9 @@ export class OncePer implements Checker {
     for (const { hold, earliest, latest } of done) {
       let period = earliest;
       while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
-      byPeriod.set(`${period} ${hold.key}`, [...(byPeriod.get(`${period} ${hold.key}`) ?? []), hold]);
+      // Jobs may pile up while an application starts, so such a job may belong to a period before the first one.
+      const others = byPeriod.get(`${period} ${hold.key}`)?.filter(({ enterAt }) => enterAt >= this.#run.readyAt) ?? [];
+      byPeriod.set(`${period} ${hold.key}`, [...others, hold]);
     }
     return [...byPeriod.values()].flatMap((jobs) => {
       const [first, second] = jobs;

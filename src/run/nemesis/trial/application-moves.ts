@@ -3,7 +3,7 @@
  * another one afterwards, when the delayed requests arrive.
  */
 import { lockModelOf } from '../../../history/lock-model.ts';
-import { TAKEOVER_LIMIT } from '../../../model/application.ts';
+import { takeoverLimitOf } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { Begin } from '../../../model/event.ts';
 import { duration } from '../../../model/phrases.ts';
@@ -19,7 +19,7 @@ const TURNS = 8;
 
 export const applicationMoves = (cast: Cast, detainer: Detainer, begin: Begin, { names, ttl, signal }: Setting): Moves => {
   const interval = begin.application?.interval ?? 0;
-  const patience = TAKEOVER_LIMIT + interval;
+  const patience = takeoverLimitOf(begin.session) + interval;
   /** Long enough for each rival to ask. */
   const attempt = interval + 2 * MOMENT;
   /** The test itself must not outlast a lease that is not renewed. */
