@@ -1,4 +1,4 @@
-/** What both benchmarks share: their options, the choice by name, and measurements that are made once. */
+/** What the benchmarks share: their options, the choice by name, and measurements that are made once. */
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -52,6 +52,20 @@ export const choose = <Item>(items: readonly Item[], names: readonly string[], n
   return [...new Set(names.length === 0 ? items : named)];
 };
 
+export const interruption = new AbortController();
+
+/** Works on `parallel` items at once. Ctrl-C aborts `interruption`, ends the work, and keeps what has been measured. */
+export const each = async <Item>(items: readonly Item[], parallel: number, work: (item: Item) => Promise<void>): Promise<void> => {
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
+  const queue = items.values();
+  const lanes = Array.from({ length: parallel }, async () => {
+    for (const item of queue) await work(item);
+  });
+  const failed = (await Promise.allSettled(lanes)).find((lane) => lane.status === 'rejected');
+  if (interruption.signal.aborted) process.exitCode = 130;
+  else if (failed) throw failed.reason;
+};
+
 export interface Measurement {
   readonly subject: string;
   readonly command: Command;
@@ -69,7 +83,6 @@ export class Benchmark {
   readonly folder: string;
   readonly #runs: string;
   readonly #flags: SharedFlags;
-  readonly #interruption = new AbortController();
 
   constructor(suite: string, flags: SharedFlags) {
     const out = flags.out === undefined ? undefined : resolve(flags.out);
@@ -88,19 +101,6 @@ export class Benchmark {
     return join(this.#runs, subject, command);
   }
 
-  /** Works on `--parallel` items at once. Ctrl-C ends the work, and keeps what has been measured. */
-  async each<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
-    const { signal } = this.#interruption;
-    for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => this.#interruption.abort());
-    const queue = items.values();
-    const lanes = Array.from({ length: this.#flags.parallel }, async () => {
-      for (const item of queue) await work(item);
-    });
-    const failed = (await Promise.allSettled(lanes)).find((lane) => lane.status === 'rejected');
-    if (signal.aborted) process.exitCode = 130;
-    else if (failed) throw failed.reason;
-  }
-
   /** Reuses a stored result with the same options and worker, even from another build. */
   async measure(measurement: Measurement): Promise<Result> {
     const { subject, command, on, worker, variants, until = [] } = measurement;
@@ -114,7 +114,7 @@ export class Benchmark {
       args: [command, ...options, '--on', on, '--json', '--', worker.path, ...variants],
       folder: this.runFolder(measurement),
       hasSeenEnough: (progress) => until.some((cause) => progress.includes(`${cause}: wrote `)),
-      signal: this.#interruption.signal,
+      signal: interruption.signal,
     });
     const took = Math.round(performance.now() - start);
     const method = { options, on, worker: worker.digest, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { shellWords } from '../../src/report/text/shell-words.ts';
 
 const WORKERS = join(import.meta.dirname, '..', 'workers');
-const CACHE = join(homedir(), '.cache', 'redlock-chaos', 'bench');
+export const CACHE = join(homedir(), '.cache', 'redlock-chaos', 'bench');
 
 /** Old libraries need old runtimes, which come from conda-forge. */
 const OLD_RUNTIMES = {
@@ -131,10 +131,10 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-const digestOf = (inputs: unknown): string => createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
+export const digestOf = (inputs: unknown): string => createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
 
 /** Skips a step whose stamp has this digest. An interrupted step leaves no stamp. */
-const once = (stamp: string, digest: string, step: () => void): void => {
+export const once = (stamp: string, digest: string, step: () => void): void => {
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return;
   rmSync(stamp, { force: true });
   step();

@@ -33,17 +33,25 @@ export interface Invocation {
   readonly args: readonly string[];
   /** Emptied first. It keeps the runs, the finds and the output. */
   readonly folder: string;
+  /** Where the command runs, and so keeps its runs. Default: `folder`. */
+  readonly cwd?: string;
   /** Interrupts the command once its progress shows this. */
-  readonly hasSeenEnough: (progress: string) => boolean;
+  readonly hasSeenEnough?: (progress: string) => boolean;
   readonly signal: AbortSignal;
 }
 
-export const invoke = async ({ args, folder, hasSeenEnough, signal }: Invocation): Promise<{ stdout: string; stderr: string }> => {
+export const invoke = async ({
+  args,
+  folder,
+  cwd = folder,
+  hasSeenEnough,
+  signal,
+}: Invocation): Promise<{ stdout: string; stderr: string }> => {
   signal.throwIfAborted();
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   // In its own process group, it gets only one SIGINT. A second would skip the removal of its servers.
-  const child = spawn(process.execPath, [CLI, ...args], { cwd: folder, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, [CLI, ...args], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const interrupt = () => child.killed || child.kill('SIGINT');
   const printed = { stdout: '', stderr: '' };
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -52,7 +60,7 @@ export const invoke = async ({ args, folder, hasSeenEnough, signal }: Invocation
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     printed.stderr += text;
     writeFileSync(join(folder, 'progress.log'), text, { flag: 'a' });
-    if (hasSeenEnough(printed.stderr)) interrupt();
+    if (hasSeenEnough?.(printed.stderr)) interrupt();
   });
   signal.addEventListener('abort', interrupt);
   await once(child, 'close');

@@ -1,7 +1,7 @@
 /** `npm run bench:libraries`: runs the scorecard and a hunt on each library, and writes `docs/libraries.md`. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Benchmark, choose, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
 import { show } from '../harness/product.ts';
 import type { Result } from '../harness/results.ts';
@@ -43,7 +43,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     return;
   }
   const benchmark = new Benchmark('libraries', flags);
-  await benchmark.each(built, async ({ row, worker, variants }) => {
+  await each(built, flags.parallel, async ({ row, worker, variants }) => {
     const shared = { subject: subjectOf(row), on: row.on, worker, variants };
     if (flags.scorecard) await benchmark.measure({ ...shared, command: 'run', scenarios: flags.scenarios });
     if (flags.hunt) keepFinds(benchmark, row, await benchmark.measure({ ...shared, command: 'hunt' }));

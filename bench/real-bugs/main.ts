@@ -1,7 +1,7 @@
 /** `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and writes the tables of `docs/real-bugs.md`. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Benchmark, choose, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
 import { ROOT } from '../harness/product.ts';
 import { type Bug, readBugs } from './bugs.ts';
@@ -25,7 +25,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const chosen = choose(bugs, names, ({ name, group }) => [name, group]).filter(isWanted);
   const built = chosen.map(versionsOf);
   if (flags.buildOnly) return;
-  await benchmark.each(built, async ({ bug, buggy, fixed }) => {
+  await each(built, flags.parallel, async ({ bug, buggy, fixed }) => {
     for (const command of commandsOf(bug).slice(0, flags.firstOnly ? 1 : 2)) {
       const shared = { command, on: bug.on, variants: bug.variants, until: bug.causes };
       if (!trueCauseIn(bug, await benchmark.measure({ ...shared, ...buggy }))) continue;

@@ -1,0 +1,2 @@
+<?php
+return ['default' => 'shared', 'stores' => ['shared' => ['driver' => 'redis']]];

@@ -1,0 +1,4 @@
+export const up = async (migration) => {
+  await fetch(`${process.env.WORK_URL}/backfill`);
+  migration.createTable('customers', { id: 'id' });
+};
