@@ -162,7 +162,12 @@ const failover: ForApplication = (application, topology) => {
   const replicates = can(topology, 'replication');
   // A lock that never ends would stay on the replicas for good, if they were cut off during a hold.
   const isEndless = application.takeover === null && !application.isLeader;
-  const cut: Step = { name: 'cut', when: isEndless ? { on: 'event', type: 'exit' } : NOW, limit: SLACK, inject: { kind: 'cut-replication' } };
+  const cut: Step = {
+    name: 'cut',
+    when: isEndless ? { on: 'event', type: 'exit' } : NOW,
+    limit: SLACK,
+    inject: { kind: 'cut-replication' },
+  };
   // An operator promotes at once: the servers might take longer than a short lease.
   const takeover: Step = { name: 'takeover', when: NOW, inject: { kind: 'planned-failover' }, limit: SLACK };
   const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: SLACK };
