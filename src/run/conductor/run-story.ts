@@ -56,7 +56,6 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     begin: history.begin,
     onWait,
     watch,
-    entries: watch.run.entries,
     log,
     injectedFaults,
     random: randomFrom(seed, 'nemesis'),

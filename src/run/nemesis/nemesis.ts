@@ -5,7 +5,6 @@
  * A step may detain a holder: that contender stays in the critical section, so that the fault hits a lock in use.
  */
 
-import type { Entries } from '../../history/entries.ts';
 import { grantingNodes } from '../../history/grant.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
@@ -48,8 +47,6 @@ export interface NemesisOptions {
   readonly contenders: ContenderControl;
   readonly tap: TapControl;
   readonly watch: Watch;
-  /** What the servers store. The `watch` of a service shows only a part of the history. */
-  readonly entries: Entries;
   /** Replaces the exit gates of the contenders. */
   readonly detainer?: Detainer;
   readonly log: NemesisLog;

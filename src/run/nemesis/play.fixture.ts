@@ -149,7 +149,6 @@ export class Play implements AsyncDisposable {
       ...this.context,
       story,
       begin: {} as never,
-      entries: this.watch.run.entries,
       log,
       injectedFaults,
       progress: () => {},

@@ -1,5 +1,5 @@
 /**
- * Lets the nemesis treat the copies of a service as contenders for one key, so that stories need no second form.
+ * Lets the nemesis treat the copies of a service as contenders for one key.
  * - The acquire gate stops `--load`. Before a copy's first grant it also holds back the requests of its own work, at the tap.
  * - The exit gate stops the holder's processes, as slow work would. They go on in time to finish within their leases.
  * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter` and `exit`. No history has these lines.

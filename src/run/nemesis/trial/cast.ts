@@ -1,5 +1,4 @@
 /** Directs each contender by its gates, one move at a time, and knows from the history what it is doing. */
-import type { Entries } from '../../../history/entries.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -15,7 +14,6 @@ export class Cast {
   lastHold: string | undefined;
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
-  readonly #entries: Entries;
   readonly #signal: AbortSignal;
   #waits = new AbortController();
   readonly #activities = new Map<string, Activity>();
@@ -24,10 +22,9 @@ export class Cast {
   /** How often each contender has entered, renewed its lock or session during a hold, and sent a request about the lock. */
   readonly #counts = { enters: new Map<string, number>(), renewals: new Map<string, number>(), requests: new Map<string, number>() };
 
-  constructor(contenders: ContenderControl, watch: Watch, entries: Entries, signal: AbortSignal) {
+  constructor(contenders: ContenderControl, watch: Watch, signal: AbortSignal) {
     this.#contenders = contenders;
     this.#watch = watch;
-    this.#entries = entries;
     this.#signal = signal;
   }
 
@@ -72,7 +69,7 @@ export class Cast {
   }
 
   #holdsBySession(name: string): boolean {
-    return this.is(name, 'inside') && this.#entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
+    return this.is(name, 'inside') && this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
   }
 
   #count(what: 'enters' | 'renewals' | 'requests', name: string): void {
@@ -100,7 +97,7 @@ export class Cast {
   }
 
   hasEntry(name: string): boolean {
-    return this.#entries.open.some(({ owner }) => owner === processOf(name));
+    return this.#watch.run.entries.open.some(({ owner }) => owner === processOf(name));
   }
 
   /** Lets it ask for the lock. Once inside, it stays until `leave`. */

@@ -1,6 +1,5 @@
 /** Runs the trials of a story. Each sets a trap, begins the victim's phase, injects its fault when the trap springs, and ends with the aftermath. */
 
-import type { Entries } from '../../../history/entries.ts';
 import type { Begin, HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type FaultSpec, type Workload } from '../../../model/scenario.ts';
@@ -27,7 +26,6 @@ export interface TrialsOptions {
   readonly watch: Watch;
   /** Keeps the holders of an application inside. */
   readonly detainer?: Detainer;
-  readonly entries: Entries;
   readonly log: NemesisLog;
   readonly signal: AbortSignal;
   /** Resolves to whether the fault was proved. */
@@ -48,7 +46,7 @@ export class Trials {
     const { begin, workload, contenders, watch, signal, detainer } = options;
     const setting = { names: askerNames(workload), ttl: workload.ttl, signal };
     this.#options = options;
-    this.#cast = new Cast(contenders, watch, options.entries, signal);
+    this.#cast = new Cast(contenders, watch, signal);
     const stage = { ...setting, cast: this.#cast, aftermath: new Aftermath(this.#cast, begin, setting) };
     if (detainer && begin.witness === 'work') this.#moves = applicationMoves(this.#cast, detainer, begin, setting);
     else this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
