@@ -44,7 +44,7 @@ const cannotStay = ({ longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Ap
 const baseline: ForApplication = (application) => {
   const { period, interval } = application;
   const stay = period === undefined ? Math.min(safeStayOf(application), 2 * interval + 2_000) : USUAL_WORK;
-  const steps = [{ ...onHolder(application, 'inside', stay), let: [] }, watch(Math.max(stay, 2_000))];
+  const steps = [{ ...onHolder(application, 'inside', stay), let: [] }, watch(Math.max(stay, 2_000)), linger];
   const base = story(application, { steps, expect: holds('there is no fault') });
   return { ...base, recovery: { ...base.recovery, grants: 2 * base.recovery.grants } };
 };
@@ -111,7 +111,7 @@ const latency: ForApplication = (application) => {
   // The delays before and after a hold use up a part of a lease that is not renewed.
   const safeStay = safeStayOf(application);
   const stay = application.renews ? safeStay : Math.min(safeStay, Math.max(Math.round(safeStay / 2), application.interval + 1_000));
-  const steps = [{ ...slow, when: NOW }, { ...onHolder(application, 'inside', stay), let: [] }, watch(stay)];
+  const steps = [{ ...slow, when: NOW }, { ...onHolder(application, 'inside', stay), let: [] }, watch(stay), linger];
   // Work that is done only once must not begin before the links are slow.
   if (application.worksOnce) return undisturbed(application, slow, { expect: holds('the lease is longer than the delays') });
   return story(application, { steps, expect: holds('the lease is longer than the delays'), unhealed: true });

@@ -127,11 +127,13 @@ export class ApplicationExperiments {
     if (!service.callsWork)
       return { ownTtl: lease ?? null, ...(isLeader && { renews: true }), jobDuration, application: known({ takeover }) };
 
-    const { lostAfter, hangsUpAfter } = await this.#keepHolder(victim, heir, { lease, ...known({}) });
+    const { lostAfter, alone = 0, hangsUpAfter } = await this.#keepHolder(victim, heir, { lease, ...known({}) });
     const application = known({ takeover, ...(hangsUpAfter !== undefined && { hangsUpAfter }) });
     if (lostAfter === undefined)
       return { ownTtl: lease ?? null, ...(hangsUpAfter === undefined && { renews: true }), jobDuration, application };
-    return { ownTtl: isLease(lostAfter) ? Math.min(lostAfter, lease ?? lostAfter) : null, jobDuration, application };
+    // A rival that enters as soon as it has started shows no lease, unless the takeover did.
+    const hasLease = isLease(lease === undefined ? lostAfter - alone : lostAfter);
+    return { ownTtl: hasLease ? Math.min(lostAfter, lease ?? lostAfter) : null, jobDuration, application };
   }
 
   async #next(what: string, matches: (event: Enter) => boolean, limit: Millis): Promise<Enter | undefined> {
@@ -189,22 +191,26 @@ export class ApplicationExperiments {
     };
   }
 
-  /** A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir. */
+  /**
+   * A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir, which
+   * works `alone` until its rival has started.
+   */
   async #keepHolder(
     victim: Enter,
     heir: Enter,
     known: ApplicationTraits & { lease: Millis | undefined },
-  ): Promise<{ lostAfter?: Millis; hangsUpAfter?: Millis }> {
+  ): Promise<{ lostAfter?: Millis; alone?: Millis; hangsUpAfter?: Millis }> {
     const { bed, witness, worksOnce } = this.#options;
     if (worksOnce) witness.keep(heir);
     await this.#start(copyOf(victim));
     if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
+    const alone = worksOnce ? millis(bed.now - heir.at) : 0;
     const holder = worksOnce ? heir : await this.#holder();
     const ends = (event: HistoryEvent): boolean =>
       isEnter(event) ? event.key === holder.key && event.op > holder.op : event.type === 'exit' && event.op === holder.op;
     const end = await bed.next('the lock of a working holder to end, unless it is renewed', ends, longWorkOf(known));
     const after = end && Math.ceil(millis(end.at - holder.at));
-    return after === undefined ? {} : end?.type === 'enter' ? { lostAfter: after } : { hangsUpAfter: after };
+    return after === undefined ? {} : end?.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after };
   }
 }
 
