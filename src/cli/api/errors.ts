@@ -2,7 +2,7 @@
 import type { RunResult } from '../../model/verdict.ts';
 
 abstract class LockTestError extends Error {
-  /** All runs of the test, also those that came out well. */
+  /** All runs of the test, including the ones that passed. */
   readonly runs: readonly RunResult[];
 
   constructor(message: string, runs: readonly RunResult[]) {

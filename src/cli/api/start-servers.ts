@@ -5,7 +5,7 @@ import type { Address, TopologyKind } from '../../model/topology.ts';
 import type { FaultRequest, ServersDescription, StartRequest } from '../server-host/protocol.ts';
 import { checkOptions, INFRA, refusingExtraNames, SIGNAL } from './check-arguments.ts';
 
-/** A server's name, several, or a word for those that have this role now. `primary` is also the leader of etcd, ZooKeeper or Consul. */
+/** A server's name, several names, or a role that servers have now. `primary` is also the leader of etcd, ZooKeeper or Consul. */
 export type ServerSelector = 'primary' | 'replicas' | 'a replica' | 'all' | 'minority' | 'majority' | (string & {}) | readonly string[];
 
 /** What ioredis takes: `new Redis(servers.options)`. */

@@ -70,7 +70,7 @@ const checkProgram = (program: string): void => {
 };
 
 interface LoadContext {
-  /** Those that will be run, if they fit. Absent: not known yet. */
+  /** The scenarios that will be run, if they fit. Absent: not known yet. */
   readonly scenarios?: readonly Scenario[];
   readonly pool?: TestbedPool | undefined;
   readonly say: (line: string) => void;

@@ -7,8 +7,8 @@ export const flagOf = (option: string): string => `--${option.replace(/[A-Z]/, (
 /** `words`: those of the command line, from `check` on. */
 export const commandWith = (words: readonly string[], answer: Answer): string => {
   const flags = Object.keys(answer).map(flagOf);
-  const kept = words.filter((word, at) => !flags.includes(word.split('=')[0] ?? '') && !flags.includes(words[at - 1] ?? ''));
+  const unchanged = words.filter((word, at) => !flags.includes(word.split('=')[0] ?? '') && !flags.includes(words[at - 1] ?? ''));
   const added = Object.entries(answer).flatMap(([option, values]) => [values].flat().flatMap((value: string) => [flagOf(option), value]));
-  const end = kept.includes('--') ? kept.indexOf('--') : kept.length;
-  return shellWords(['npx', 'redlock-chaos', ...kept.slice(0, end), ...added, ...kept.slice(end)]);
+  const end = unchanged.includes('--') ? unchanged.indexOf('--') : unchanged.length;
+  return shellWords(['npx', 'redlock-chaos', ...unchanged.slice(0, end), ...added, ...unchanged.slice(end)]);
 };

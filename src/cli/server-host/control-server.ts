@@ -31,8 +31,8 @@ export const requestIn = (path: string): FaultRequest => {
 };
 
 const beginsWith = (path: string, secret: string): boolean => {
-  const [given, wanted] = [Buffer.from(path).subarray(0, secret.length), Buffer.from(secret)];
-  return given.length === wanted.length && timingSafeEqual(given, wanted);
+  const [actual, wanted] = [Buffer.from(path).subarray(0, secret.length), Buffer.from(secret)];
+  return actual.length === wanted.length && timingSafeEqual(actual, wanted);
 };
 
 /** Resolves to its address. Every user of this machine can reach the port, so the address ends with a secret. */

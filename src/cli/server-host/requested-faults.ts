@@ -15,7 +15,7 @@ const PROMOTION_LIMIT: Millis = 50_000;
 
 export class RequestedFaults {
   readonly #context: FaultContext;
-  /** Those that are not healed yet, in the order of their injection. */
+  /** The faults that are not healed yet, in the order of their injection. */
   readonly #active: AimedFault[] = [];
   /** The primary that the latest fault met: another one takes its place. */
   #formerPrimary: string | undefined;

@@ -1,4 +1,4 @@
-/** The files that `--watch` waits for: those that the command line names, and others of their languages around them. */
+/** `--watch` watches the files on the command line, and nearby files in the same languages. */
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, extname, relative, resolve } from 'node:path';
 import { watch } from 'chokidar';

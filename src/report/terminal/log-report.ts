@@ -1,4 +1,4 @@
-/** The terminal report on logs that people have: what was read, who was inside together, and the lines that show it. */
+/** The terminal report on the logs of other programs: what was read, who was inside together, and the lines that show it. */
 
 import type { Answer } from '../../judge/logs/questions/answers.ts';
 import type { Question } from '../../judge/logs/questions/examine-logs.ts';

@@ -119,7 +119,7 @@ class PipedLog implements LogFile {
   readonly name: string;
   readonly bytes = 0;
   readonly #rest: AsyncIterator<Uint8Array>;
-  readonly #kept = unnamedFile();
+  readonly #copy = unnamedFile();
   #length = 0;
   readonly open = (): AsyncIterable<Uint8Array> => textOf(this.name, this.#chunks());
 
@@ -131,7 +131,7 @@ class PipedLog implements LogFile {
   async *#chunks(): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < this.#length || (await this.#readOn()); ) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK, this.#length - at));
-      const size = readSync(this.#kept, chunk, 0, chunk.length, at);
+      const size = readSync(this.#copy, chunk, 0, chunk.length, at);
       at += size;
       yield chunk.subarray(0, size);
     }
@@ -142,7 +142,7 @@ class PipedLog implements LogFile {
     const { value, done } = await this.#rest.next();
     if (done) return false;
     try {
-      appendFileSync(this.#kept, value);
+      appendFileSync(this.#copy, value);
     } catch (cause) {
       throw new InfrastructureError(`${this.name} is too long to be kept in ${tmpdir()}: ${messageOf(cause)}`, {
         hint: 'Save it to a file, and judge that.',

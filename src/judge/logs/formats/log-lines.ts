@@ -71,11 +71,11 @@ export class LogLines {
 }
 
 const withoutNul = (chunk: Uint8Array): Uint8Array => {
-  const kept = new Uint8Array(chunk.length);
+  const bytes = new Uint8Array(chunk.length);
   let length = 0;
   for (let at = 0; at < chunk.length; at += 1) {
-    kept[length] = chunk[at] ?? 0;
+    bytes[length] = chunk[at] ?? 0;
     if (chunk[at] !== 0) length += 1;
   }
-  return kept.subarray(0, length);
+  return bytes.subarray(0, length);
 };

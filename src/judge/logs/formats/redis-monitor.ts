@@ -152,7 +152,7 @@ export class MonitorReader implements LineReader {
     this.#output.add({ type: 'extend', who: lock.who, key, ...moment, until: lock.until });
   }
 
-  /** Somebody who deletes a key is done with its work, whoever has the key. */
+  /** A client that deletes a key has finished its work, even if the key is another client's. */
   #delete(key: string, client: string, moment: Moment): void {
     const lock = this.#locks.get(key);
     this.#locks.delete(key);

@@ -1,4 +1,4 @@
-/** Judges logs that people have: recognises them, merges them, and finds overlapping holds. */
+/** Judges the logs of other programs: recognises them, merges them, and finds overlapping holds. */
 
 import { UsageError } from '../../../model/errors.ts';
 import { EVER, type Period } from '../../../model/period.ts';

@@ -324,16 +324,16 @@ const withoutGuessedPasses = async (
   options: JudgeLogsOptions,
   all: readonly Suggestion[],
 ): Promise<Suggestion[]> => {
-  const kept = new Set<Suggestion>();
+  const suggestions = new Set<Suggestion>();
   for (const suggestion of all) {
     const { answer } = suggestion;
     const isGuess = answer.oncePer !== undefined && answer.oncePer !== UNSTATED_PERIOD && Object.keys(answer).length > 1;
     const isIdle = isGuess && !(await trial(files, options, answer))?.repeats?.count;
     const unstated = JSON.stringify({ ...answer, oncePer: UNSTATED_PERIOD });
     const shown = isIdle ? all.find((other) => JSON.stringify(other.answer) === unstated) : suggestion;
-    if (shown) kept.add(shown);
+    if (shown) suggestions.add(shown);
   }
-  return [...kept];
+  return [...suggestions];
 };
 
 /** @throws UsageError if an option does not fit */

@@ -102,7 +102,7 @@ const affinity = (enter: MessageShape, other: MessageShape): number => {
 
 const FITTING = 1.5;
 
-/** The likeliest meaning of these messages. Those that are read already keep theirs. Undefined if none suggests an entry. */
+/** The likeliest meaning of these messages. A message that is read already keeps its meaning. Undefined if none suggests an entry. */
 export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefined => {
   const meaning = (shape: MessageShape) => (shape.change === 'inside' || !shape.change ? hintsOf(shape).meaning : shape.change);
   // `Job {*} started` would also fit `Job 7 not started`.

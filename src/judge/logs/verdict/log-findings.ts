@@ -1,4 +1,4 @@
-/** Says in words what was found in logs that people have. */
+/** Says in words what was found in the logs of other programs. */
 
 import { EVER } from '../../../model/period.ts';
 import { duration, list, plural } from '../../../model/phrases.ts';

@@ -1,4 +1,4 @@
-/** What was read in logs that people have, so that a wrong guess is seen at once. */
+/** What was read in the logs of other programs, so that a wrong guess is seen at once. */
 
 import { list, plural } from '../../../model/phrases.ts';
 import { ADDED } from '../formats/log-record.ts';

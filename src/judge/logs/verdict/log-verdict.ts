@@ -1,4 +1,4 @@
-/** Comes to a verdict on logs that people have, in the form that a run's has. */
+/** Comes to a verdict on the logs of other programs, in the form that a run's has. */
 
 import type { Expectation } from '../../../model/expectation.ts';
 import { OVERLAP_CLASSES } from '../../../model/failures.ts';
@@ -187,7 +187,7 @@ const hasOnlyStarts = ({ repeats, finder }: JudgedLogs): boolean => repeats !== 
 const REDELIVERED =
   'A job was handed out again, and no line says that it had failed. It ran twice unless the first worker dropped it. Add the lines up to the end of both runs.';
 
-/** Disorder may have caused all other doubts, so it is told alone. */
+/** Disorder may have caused all other doubts, so it is reported alone. */
 const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Finding[] => {
   const { disorder, logs, finder } = judged;
   if (disorder) return [find(words.disorder(disorder), 'lines' in disorder ? disorder.lines : [])];

@@ -15,7 +15,7 @@ import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 export interface RedlockRules {
   /** The number of grants that a lock needs. Published: more than half of all nodes. */
   readonly quorum: (nodes: number) => number;
-  /** The nodes in use: all that are configured, or those that were reachable at the start. `one cluster`: a Redis Cluster as the only node. */
+  /** The nodes in use: all that are configured, or only the ones that were reachable at the start. `one cluster`: a Redis Cluster as the only node. */
   readonly nodes: 'configured' | 'reachable' | 'one cluster';
   /** The clock that measures the remaining validity after the quorum; `unchecked`: none. */
   readonly validity: 'monotonic' | 'wall' | 'unchecked';

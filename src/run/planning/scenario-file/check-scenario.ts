@@ -8,7 +8,7 @@ import { parseThreshold } from '../../../model/threshold.ts';
 import type { Millis } from '../../../model/time.ts';
 import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import { FAULTS } from '../../faults/catalogue.ts';
-import { findMistakes, type Mistake } from './mistakes.ts';
+import { type FileMistake, findMistakes } from './mistakes.ts';
 import { below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, strayNames, vainPromotions } from './references.ts';
 import { type ParsedScenario, type ParsedStory, placeOf, scenarioSchema } from './schema.ts';
@@ -19,7 +19,7 @@ export const faultSchema = z.discriminatedUnion(
   FAULTS.map(({ parameters }) => parameters) as unknown as [z.ZodObject<{ kind: z.ZodLiteral<string> }>],
 );
 
-const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>): Mistake[] => {
+const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>): FileMistake[] => {
   const drawn = isRecord(random) ? entriesOf(random.faults) : [];
   const faults = [
     ...entriesOf(steps).map(([index, step]) => [['steps', index, 'inject'], isRecord(step) ? step.inject : undefined] as const),
@@ -32,8 +32,8 @@ const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>):
   return faults.flatMap(([path, fault]) => (isRecord(fault) ? below(path, findMistakes(faultSchema, fault, placeOf)) : []));
 };
 
-const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>): Mistake[] =>
-  entriesOf(thresholds).flatMap(([index, threshold]): Mistake[] => {
+const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>): FileMistake[] =>
+  entriesOf(thresholds).flatMap(([index, threshold]): FileMistake[] => {
     try {
       if (typeof threshold === 'string') parseThreshold(threshold);
       return [];
@@ -43,13 +43,13 @@ const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>)
     }
   });
 
-const mistakesOfStory = (topology: TopologyKind, story: unknown): Mistake[] =>
+const mistakesOfStory = (topology: TopologyKind, story: unknown): FileMistake[] =>
   isRecord(story)
     ? [...mistakesOfFaults(story), ...strayNames(story), ...vainPromotions(topology, story), ...mistakesOfThresholds(story)]
     : [];
 
 /** All mistakes of a scenario, except in names of locks and servers, which depend on the command. */
-export const mistakesIn = (value: unknown): Mistake[] => [
+export const mistakesIn = (value: unknown): FileMistake[] => [
   ...findMistakes(scenarioSchema, value, placeOf),
   ...storiesIn(value).flatMap(([topology, story]) => below(['stories', topology], mistakesOfStory(topology, story))),
 ];

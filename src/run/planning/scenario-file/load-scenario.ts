@@ -9,7 +9,7 @@ import { decodeText } from '../../../model/text-encoding.ts';
 import { docsFrom } from '../../../servers/runtime/package-root.ts';
 import { completeScenario, mistakesIn } from './check-scenario.ts';
 import { withInferredNeeds } from './inferred-needs.ts';
-import type { Mistake } from './mistakes.ts';
+import type { FileMistake } from './mistakes.ts';
 import { below } from './raw-scenario.ts';
 import { type KnownNames, wrongNamesIn } from './wrong-names.ts';
 import { type Position, readYamlSource } from './yaml-source.ts';
@@ -39,9 +39,9 @@ const exportOf = async (path: string): Promise<unknown> => {
 interface Content {
   readonly value: unknown;
   /** A mistake with its position in the file. */
-  readonly describe: (mistake: Mistake) => string;
+  readonly describe: (mistake: FileMistake) => string;
   /** Compares mistakes by their position. */
-  readonly order: (one: Mistake, other: Mistake) => number;
+  readonly order: (one: FileMistake, other: FileMistake) => number;
 }
 
 /** More would hide the first ones, which often cause the others. */
@@ -60,7 +60,7 @@ const refusal = (path: string, mistakes: readonly string[]): UsageError => {
 };
 
 /** `type: "entered": not known.` The position says the rest. */
-const withLastKey = ({ path, message }: Mistake): string => {
+const withLastKey = ({ path, message }: FileMistake): string => {
   const key = path.findLast((one) => typeof one === 'string');
   return key === undefined ? message : `${String(key)}: ${message}`;
 };
@@ -115,9 +115,9 @@ export const loadScenarios = async (path: string, known: KnownNames = {}): Promi
       : 'A module exports it: export default defineScenario({ … }).';
     throw new UsageError(`${path}: holds no scenario`, { hint });
   }
-  const inEach = (find: (scenario: unknown) => Mistake[]): Mistake[] =>
+  const inEach = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
     Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
-  const listed = (mistakes: readonly Mistake[]): UsageError => refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
+  const listed = (mistakes: readonly FileMistake[]): UsageError => refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
   const [mistakes, wrongNames] = [inEach(mistakesIn), inEach((scenario) => wrongNamesIn(scenario, known))];
   if (mistakes.length > 0) throw listed([...mistakes, ...wrongNames]);
   return {

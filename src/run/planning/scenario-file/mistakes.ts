@@ -4,7 +4,7 @@ import { plural } from '../../../model/phrases.ts';
 import { similarName } from '../find-by-name.ts';
 
 /** `path`: the keys that lead to it. */
-export interface Mistake {
+export interface FileMistake {
   readonly path: readonly PropertyKey[];
   readonly message: string;
 }
@@ -84,7 +84,7 @@ const explain =
 const isOfWhole = ({ path, code }: Issue): boolean => path.length === 0 && code !== 'unrecognized_keys';
 
 /** None of several forms fits. If the value has one of them, only the mistakes within that form are reported. */
-const ofUnion = ({ errors, input }: Extract<Issue, { readonly code: 'invalid_union' }>): Mistake[] => {
+const ofUnion = ({ errors, input }: Extract<Issue, { readonly code: 'invalid_union' }>): FileMistake[] => {
   const inside = errors.find((issues) => !issues.some(isOfWhole));
   if (inside) return inside.flatMap(toMistakes);
   const issues = errors
@@ -100,9 +100,9 @@ const ofUnion = ({ errors, input }: Extract<Issue, { readonly code: 'invalid_uni
   return [{ path: [], message: other?.message ?? unknownValue(input, known, [...new Set(types)]) }];
 };
 
-const toMistakes = (issue: Issue): Mistake[] => {
-  const at = ({ path, message }: Mistake): Mistake => ({ path: [...issue.path, ...path], message });
-  const here = (message: string): Mistake[] => [at({ path: [], message })];
+const toMistakes = (issue: Issue): FileMistake[] => {
+  const at = ({ path, message }: FileMistake): FileMistake => ({ path: [...issue.path, ...path], message });
+  const here = (message: string): FileMistake[] => [at({ path: [], message })];
   switch (issue.code) {
     case 'unrecognized_keys': {
       const messages = issue.message.split('\n');
@@ -125,16 +125,16 @@ const toMistakes = (issue: Issue): Mistake[] => {
   }
 };
 
-const keysAround = ({ path }: Mistake): string => JSON.stringify(path.slice(0, -1));
+const keysAround = ({ path }: FileMistake): string => JSON.stringify(path.slice(0, -1));
 
 /** A misspelt key leads to two mistakes: it is unknown, and the right one is missing. */
-const explains = (misspelt: Mistake, missing: Mistake): boolean =>
+const explains = (misspelt: FileMistake, missing: FileMistake): boolean =>
   missing.message.startsWith('missing') &&
   misspelt.message === didYouMean(String(missing.path.at(-1))) &&
   keysAround(misspelt) === keysAround(missing);
 
 /** `placeOf`: where a key belongs that stands in the wrong place. */
-export const findMistakes = (schema: z.ZodType, value: unknown, placeOf: (key: string) => string | undefined): Mistake[] => {
+export const findMistakes = (schema: z.ZodType, value: unknown, placeOf: (key: string) => string | undefined): FileMistake[] => {
   const { error } = schema.safeParse(value, { error: explain(placeOf), reportInput: true });
   const mistakes = error ? error.issues.flatMap(toMistakes) : [];
   return mistakes.filter((mistake) => !mistakes.some((other) => explains(other, mistake)));

@@ -2,9 +2,9 @@
 
 import { isRecord } from '../../../model/is-record.ts';
 import { TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
-import type { Mistake } from './mistakes.ts';
+import type { FileMistake } from './mistakes.ts';
 
-type Path = Mistake['path'];
+type Path = FileMistake['path'];
 
 export const at = (value: unknown, key: string): unknown => (isRecord(value) ? value[key] : undefined);
 export const entriesOf = (value: unknown): readonly (readonly [key: string | number, value: unknown])[] =>
@@ -20,5 +20,5 @@ export const storiesIn = (value: unknown): (readonly [topology: TopologyKind, st
 };
 
 /** Mistakes of a part, with their paths in the whole. */
-export const below = (path: Path, mistakes: readonly Mistake[]): Mistake[] =>
+export const below = (path: Path, mistakes: readonly FileMistake[]): FileMistake[] =>
   mistakes.map((mistake) => ({ ...mistake, path: [...path, ...mistake.path] }));

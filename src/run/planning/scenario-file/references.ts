@@ -7,17 +7,17 @@ import { isRecord } from '../../../model/is-record.ts';
 import { ASKER_NAME } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
-import type { Mistake } from './mistakes.ts';
+import type { FileMistake } from './mistakes.ts';
 import { entriesOf, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
 const NAMING_CONTENDERS: readonly PropertyKey[] = ['nodes', 'from', 'contender', 'by', 'until', 'let', 'keep', 'waiting'];
 const contenderIn = (text: string): string | undefined => /^(?:votes of |exit of )?(c\d+(?:\/\d+)?)$/.exec(text)?.[1];
 
-const unknownContenders = (story: Readonly<Record<string, unknown>>): Mistake[] => {
+const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
   const { contenders = 3, roles } = isRecord(story.workload) ? story.workload : {};
   if (typeof contenders !== 'number') return [];
-  const mistakeAt = (path: Mistake['path'], name: string | undefined): Mistake[] => {
+  const mistakeAt = (path: FileMistake['path'], name: string | undefined): FileMistake[] => {
     if (name === undefined || !ASKER_NAME.test(name)) return [];
     const [contender = '', number = '1'] = name.split('/');
     if (Number(contender.slice(1)) > contenders)
@@ -43,11 +43,11 @@ const noStep = (name: string, known: readonly string[]): string => {
 /** The default name of a step. */
 export const defaultStepName = (index: number): string => `step-${index + 1}`;
 
-const strayStepNames = ({ steps, random, coverage }: Readonly<Record<string, unknown>>): Mistake[] => {
+const strayStepNames = ({ steps, random, coverage }: Readonly<Record<string, unknown>>): FileMistake[] => {
   const earlier: string[] = [];
   const times = isRecord(random) && typeof random.times === 'number' ? random.times : 0;
   const faults = Array.from({ length: Math.min(times, 1_000) }, (_, index) => `random-${index + 1}`);
-  const mistakes: Mistake[] = [];
+  const mistakes: FileMistake[] = [];
   for (const [index, step] of entriesOf(steps)) {
     if (!isRecord(step)) continue;
     const { name = defaultStepName(Number(index)), when, heal } = step;
@@ -68,10 +68,11 @@ const strayStepNames = ({ steps, random, coverage }: Readonly<Record<string, unk
 };
 
 /** Names in a story that refer to nothing. */
-export const strayNames = (story: unknown): Mistake[] => (isRecord(story) ? [...unknownContenders(story), ...strayStepNames(story)] : []);
+export const strayNames = (story: unknown): FileMistake[] =>
+  isRecord(story) ? [...unknownContenders(story), ...strayStepNames(story)] : [];
 
 /** Steps that wait for another primary where no server can become one. */
-export const vainPromotions = (topology: TopologyKind, story: unknown): Mistake[] => {
+export const vainPromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
   if (can(topology, 'succession') || !isRecord(story)) return [];
   const waiting = entriesOf(story.steps).filter(([, step]) => isRecord(step) && step.await !== undefined);
   return waiting.map(([index]) => ({ path: ['steps', index, 'await'], message: 'no other server can become the primary here' }));

@@ -7,16 +7,16 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { checkFault } from '../../faults/catalogue.ts';
 import type { CheckedFault } from '../../faults/fault.ts';
 import { missingAmong } from '../fit/abilities.ts';
-import { type Mistake, quote } from './mistakes.ts';
+import { type FileMistake, quote } from './mistakes.ts';
 import { at, entriesOf, textsIn } from './raw-scenario.ts';
 
 interface FaultInStory extends Pick<CheckedFault, 'needs'> {
-  readonly path: Mistake['path'];
+  readonly path: FileMistake['path'];
   readonly spec: FaultSpec;
 }
 
 /** Empty for a malformed fault, which is reported elsewhere. */
-const checked = (path: Mistake['path'], value: unknown): FaultInStory[] => {
+const checked = (path: FileMistake['path'], value: unknown): FaultInStory[] => {
   if (!isRecord(value)) return [];
   const spec = value as FaultSpec;
   try {
@@ -34,14 +34,14 @@ const faultsIn = (story: unknown): FaultInStory[] => [
 
 const inWords = ({ kind, lose }: FaultSpec): string => (lose === undefined ? kind : `${kind} with \`lose\``);
 
-export const unsupportedFaults = (topology: TopologyKind, story: unknown): Mistake[] =>
+export const unsupportedFaults = (topology: TopologyKind, story: unknown): FileMistake[] =>
   faultsIn(story).flatMap(({ path, spec, needs }) => {
     const objection = missingAmong(needs.abilities, topology);
     return objection ? [{ path: [...path, 'kind'], message: `${inWords(spec)} does not fit: the scenario ${objection.why}` }] : [];
   });
 
 /** `sentinels`: their names, and the word for all of them. */
-export const misplacedSentinels = (story: unknown, sentinels: readonly string[]): Mistake[] =>
+export const misplacedSentinels = (story: unknown, sentinels: readonly string[]): FileMistake[] =>
   faultsIn(story)
     .filter(({ needs }) => needs.keyServers)
     .flatMap(({ path, spec }) =>

@@ -7,7 +7,7 @@ import { servicesFor } from '../../../servers/runtime/compose/plan-cluster.ts';
 import { isAvailable, namesIn, nodeWordsFor } from '../../faults/target.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
-import { type Mistake, quote } from './mistakes.ts';
+import { type FileMistake, quote } from './mistakes.ts';
 import { at, below, entriesOf, storiesIn, textsIn } from './raw-scenario.ts';
 import { misplacedSentinels, unsupportedFaults } from './unfit-faults.ts';
 
@@ -21,7 +21,7 @@ type Named = ReturnType<typeof textsIn>;
 
 const keysOf = (value: unknown, ...path: readonly string[]): Named =>
   Object.keys(isRecord(value) ? value : {}).map((key) => [[...path, key], key]);
-const unknownAmong = (known: readonly string[], named: Named, describe: (name: string) => string): Mistake[] =>
+const unknownAmong = (known: readonly string[], named: Named, describe: (name: string) => string): FileMistake[] =>
   named.filter(([, name]) => !known.includes(name)).map(([path, name]) => ({ path, message: describe(name) }));
 
 const didYouMean = (name: string, known: readonly string[]): string | undefined => {
@@ -42,7 +42,7 @@ const valuesOf = (story: unknown, key: string): Named =>
     .flatMap((part) => textsIn(at(story, part), [part]))
     .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
 
-export const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): Mistake[] => {
+export const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): FileMistake[] => {
   const independent = at(at(story, 'servers'), 'independent');
   const services = servicesFor(compose, { topologies: [topology], ...(typeof independent === 'number' && { servers: { independent } }) });
   const nodes = services.map(([name, { labels }]) => ({ name, role: labels['redlock-chaos.role'] as NodeRole }));
@@ -72,7 +72,7 @@ export const wrongServers = (topology: TopologyKind, story: unknown, compose: Co
   ];
 };
 
-const wrongLocks = (scenario: unknown, locks: readonly string[]): Mistake[] =>
+const wrongLocks = (scenario: unknown, locks: readonly string[]): FileMistake[] =>
   unknownAmong(
     locks,
     lockNamesIn(scenario),
@@ -80,7 +80,7 @@ const wrongLocks = (scenario: unknown, locks: readonly string[]): Mistake[] =>
       `no lock is called ${quote(name)}. ${didYouMean(name, locks) ?? '`redlock-chaos list` lists them all, and `--lock` takes a module of your own'}`,
   );
 
-export const wrongNamesIn = (scenario: unknown, { locks, compose }: KnownNames): Mistake[] => [
+export const wrongNamesIn = (scenario: unknown, { locks, compose }: KnownNames): FileMistake[] => [
   ...(locks ? wrongLocks(scenario, locks) : []),
   ...storiesIn(scenario).flatMap(([topology, story]) =>
     below(
