@@ -7,6 +7,9 @@ import { lengthWithin, longestWithin } from './time-span.ts';
 /** Only pauses of some length are recorded, so this share stands for a much slower link. */
 const STARVED = 1 / 5;
 
+/** The process used little CPU time, so its own work did not cause the pause. */
+export const isIdle = ({ cpu, from, to }: EventOf<'gap'>): boolean => cpu < (to - from) / 2;
+
 export class Pauses {
   readonly #byContender = new Map<string, EventOf<'gap'>[]>();
 
@@ -24,10 +27,8 @@ export class Pauses {
     return longestWithin(this.of(contender), from, to);
   }
 
-  /** The longest pause in which the process used little CPU time, so its own work did not cause the pause. */
   longestIdle(contender: string, from: Nanos, to: Nanos): Nanos {
-    const idle = this.of(contender).filter((gap) => gap.cpu < (gap.to - gap.from) / 2);
-    return longestWithin(idle, from, to);
+    return longestWithin(this.of(contender).filter(isIdle), from, to);
   }
 
   /** For how long the machine, or a fault, kept the process, its program or the tap from running. Pauses that overlap count twice. */

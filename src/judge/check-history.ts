@@ -4,7 +4,7 @@ import type { Damage } from '../history/damage.ts';
 import { HistoryReader, type HistorySource } from '../history/read-history.ts';
 import { RunState } from '../history/run-state.ts';
 import type { Begin, EventOf } from '../model/event.ts';
-import type { Expectation } from '../model/expectation.ts';
+import { type Expectation, NOTHING_VIOLATED } from '../model/expectation.ts';
 import { CHECKS } from '../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
@@ -35,21 +35,17 @@ export interface Judged extends Omit<Judgement, 'failures'>, Pick<RunResult, 'mi
   readonly events: number;
 }
 
-const NOTHING_VIOLATED: Expectation = { kind: 'violations', required: [], allowed: [] };
-
 /** Everything that follows the lines of a history. Without `begin` there is nothing to check. */
 const readersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
   const facts = new Facts(run);
   const passFacts = new PassFacts(run);
-  const narrator = new Narrator(facts);
   const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
-  for (const { on } of [blindSpot, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, narrator, inconclusiveReasons])
-    dispatcher.add(on);
+  for (const { on } of [blindSpot, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, inconclusiveReasons]) dispatcher.add(on);
   const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
-  return { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons, blindSpot };
+  return { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
@@ -64,7 +60,7 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
     }
     readers.dispatcher.dispatch(event, line);
   });
-  const { dispatcher, checkers, facts, passFacts, narrator, inconclusiveReasons, blindSpot } = readers;
+  const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot } = readers;
   dispatcher.end(reader.count);
   // A duty may be proved by a line that is absent, so it needs every line up to the last.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
@@ -79,6 +75,7 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   const input = { checks, damage: reader.damage, ...inconclusiveReasons.conclude() };
   const { failures, ...judgement } = judge(input, expectation ?? begin?.expectation ?? NOTHING_VIOLATED);
   const mistakes = failures && begin?.reference && { mistakes: mistakesAmong(failures, checks, begin.reference.expectation, facts) };
+  const narrator = new Narrator(facts);
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   const judged = { ...judgement, ...mistakes, ...remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts), checks };

@@ -21,6 +21,9 @@ export interface Violation {
   readonly class?: ViolationClass;
 }
 
+/** The default expectation. */
+export const NOTHING_VIOLATED: Expectation = { kind: 'violations', required: [], allowed: [] };
+
 export const SAFETY_VIOLATIONS: readonly Violation[] = CHECK_NAMES.filter(isSafetyCheck).map((check) => ({ check }));
 
 /** Failures that are accepted only where a fault brought them about. What goes wrong without a fault is never accepted. */
@@ -72,7 +75,7 @@ const asViolation = (name: ViolationName): Violation => {
 };
 
 /** Nothing may be violated. */
-export const holds = (why: string): Expectation => ({ kind: 'violations', required: [], allowed: [], why });
+export const holds = (why: string): Expectation => ({ ...NOTHING_VIOLATED, why });
 
 type Names = ViolationName | readonly ViolationName[];
 

@@ -8,7 +8,7 @@ import type { AskedRoles } from '../../judge/logs/reading/asked-roles.ts';
 import { timeZone } from '../../judge/logs/time/time-zone.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
-import type { Expectation } from '../../model/expectation.ts';
+import { NOTHING_VIOLATED } from '../../model/expectation.ts';
 import { parseExpect } from '../../model/parse-expect.ts';
 import { parsePeriod } from '../../model/period.ts';
 import { type Millis, type Nanos, nanos } from '../../model/time.ts';
@@ -36,8 +36,6 @@ interface CheckFlags extends LogFlags {
   readonly json?: true;
   readonly verbose?: true;
 }
-
-const HOLDS: Expectation = { kind: 'violations', required: [], allowed: [] };
 
 /** Options that say how to read logs of other programs. */
 const LOG_OPTIONS = [
@@ -119,7 +117,7 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
   return await checkLogs(sources, {
     ...options,
     ...(ttl !== undefined && { ttl: nanos(ttl) }),
-    expectation: expect === undefined ? HOLDS : parseExpect(expect),
+    expectation: expect === undefined ? NOTHING_VIOLATED : parseExpect(expect),
     sources: readLogSources(),
     reports: await reportsFor(flags),
     words: process.argv.slice(2),

@@ -1,4 +1,5 @@
 /** Signs of a bug that an inconclusive run may hold. */
+import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 
 /** The lock was lost, and only luck kept a second holder out. That is a finding: only an overlap says more about it. */
@@ -7,7 +8,7 @@ export const isLostLock = ({ verdict, checks }: RunResult): boolean =>
 
 /** The first stall, unless the scenario allows the lock to stop. */
 const stallOf = ({ expected, checks }: RunResult): Finding | undefined =>
-  expected.split(', or ').includes('unavailable')
+  alternativesIn(expected).includes('unavailable')
     ? undefined
     : checks.find(({ name, verdict }) => name === 'liveness' && verdict === 'fail')?.findings.find(({ counts }) => counts);
 

@@ -1,5 +1,7 @@
 /** Which contender's key each node had. Between two equal observations, the key is assumed to have stayed. */
-import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import type { Grant } from '../../history/holds.ts';
+import { isStored } from '../../history/snapshots.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 
 export interface NodeKey {
@@ -11,45 +13,25 @@ export interface NodeKey {
   readonly to: Nanos;
 }
 
-interface KeySighting {
-  readonly node: string;
-  readonly key: string;
-  readonly value: string;
-  readonly from: Nanos;
-  to: Nanos;
-}
-
-export class NodeKeys {
-  /** The owner of each value. */
-  readonly #owners = new Map<string, string>();
-  readonly #latest = new Map<string, Map<string, KeySighting>>();
-  readonly #seen: KeySighting[] = [];
-
-  observe(event: HistoryEvent): void {
-    if (event.type === 'ok' && event.f === 'acquire' && event.token !== undefined) this.#owners.set(event.token, event.writer);
-    if (event.type === 'observed') this.#observed(event);
-  }
-
-  #observed({ key, from, at, nodes }: EventOf<'observed'>): void {
-    const byNode = this.#latest.get(key) ?? new Map<string, KeySighting>();
-    this.#latest.set(key, byNode);
-    for (const [node, look] of Object.entries(nodes)) {
-      const value = look !== null && 'value' in look ? look.value : undefined;
-      const latest = byNode.get(node);
-      if (value !== undefined && latest?.value === value) latest.to = at;
-      else if (value === undefined) byNode.delete(node);
+export const nodeKeysIn = (events: readonly HistoryEvent[], grants: readonly Grant[]): NodeKey[] => {
+  const owners = new Map(grants.map(({ token, contender }) => [token, contender]));
+  const seen: { readonly node: string; readonly key: string; readonly value: string; readonly from: Nanos; to: Nanos }[] = [];
+  /** By node and key. */
+  const latest = new Map<string, (typeof seen)[number]>();
+  for (const { key, from, at, nodes } of events.filter((event) => event.type === 'observed'))
+    for (const [node, stored] of Object.entries(nodes)) {
+      const id = `${node} ${key}`;
+      const last = latest.get(id);
+      if (!isStored(stored)) latest.delete(id);
+      else if (last?.value === stored.value) last.to = at;
       else {
-        const seen = { node, key, value, from, to: at };
-        this.#seen.push(seen);
-        byNode.set(node, seen);
+        const sighting = { node, key, value: stored.value, from, to: at };
+        seen.push(sighting);
+        latest.set(id, sighting);
       }
     }
-  }
-
-  conclude(): readonly NodeKey[] {
-    return this.#seen.map(({ value, ...seen }) => {
-      const contender = this.#owners.get(value);
-      return { ...seen, ...(contender !== undefined && { contender }) };
-    });
-  }
-}
+  return seen.map(({ value, ...sighting }) => {
+    const contender = owners.get(value);
+    return { ...sighting, ...(contender !== undefined && { contender }) };
+  });
+};

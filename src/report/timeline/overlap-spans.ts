@@ -1,4 +1,4 @@
-/** Finds holds that overlapped, by the order of lines in the history. Timestamps only decide where to draw them. */
+/** Where two holds are drawn as overlapping. The order of their lines decides whether they did, and timestamps only where to draw it. */
 import type { Hold } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { latestEnd } from './segments.ts';
@@ -13,24 +13,10 @@ export interface OverlapSpan {
   readonly certain: boolean;
 }
 
-/** Each new hold is compared with at most this many open ones. Comparing all pairs would take quadratic time. */
-const COMPARED = 50;
-
-export class OverlapSpans {
-  readonly #pairs: (readonly [first: Hold, second: Hold])[] = [];
-
-  /** `second`: the hold that has just begun. `rivals`: the open holds that should have kept it out. */
-  opened(second: Hold, rivals: readonly Hold[]): void {
-    for (const first of rivals.slice(-COMPARED)) this.#pairs.push([first, second]);
-  }
-
-  /** Only at the end of the history is it known how long each holder was certainly inside. */
-  conclude(end: Nanos): OverlapSpan[] {
-    return this.#pairs.map(([first, second]) => {
-      const certain = first.certainLine > second.enterLine;
-      const to = certain ? Math.min(first.certainAt, second.certainAt) : Math.min(latestEnd(first, end), latestEnd(second, end));
-      const from = second.enterAt;
-      return { key: first.key, contenders: [first.contender, second.contender], from, to: Math.max(from, to), certain };
-    });
-  }
-}
+/** `second` entered while `first` was open. Only after the last line is it known how long each was certainly inside. */
+export const overlapSpanOf = (first: Hold, second: Hold, end: Nanos): OverlapSpan => {
+  const certain = first.certainLine > second.enterLine;
+  const to = certain ? Math.min(first.certainAt, second.certainAt) : Math.min(latestEnd(first, end), latestEnd(second, end));
+  const from = second.enterAt;
+  return { key: first.key, contenders: [first.contender, second.contender], from, to: Math.max(from, to), certain };
+};

@@ -1,4 +1,5 @@
 /** Finds the times in which a contender was paused: held at a gate, or its event loop did not run. */
+import { isIdle } from '../../history/pauses.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 
@@ -15,33 +16,23 @@ export interface Pause {
   readonly to: Nanos;
 }
 
-export class Pauses {
-  readonly #atGate = new Map<string, EventOf<'gate'>>();
-  readonly #pauses: Pause[] = [];
-
-  observe(event: HistoryEvent): void {
-    if (event.type === 'gap') {
-      const busy = event.cpu * 2 >= event.to - event.from;
-      this.#pauses.push({ contender: event.writer, kind: busy ? 'blocked' : 'stopped', from: event.from, to: event.to });
-    }
-    if (event.type === 'gate') {
-      this.#leftGate(event.writer, event.at);
-      if (event.state === 'waiting') this.#atGate.set(event.writer, event);
-    }
-    if (event.type === 'stopped') this.#leftGate(event.writer, event.at);
-    if (event.type === 'death') this.#leftGate(event.contender, event.at);
-  }
-
-  /** All pauses. A contender that is still at a gate stays there until `end`. */
-  conclude(end: Nanos): readonly Pause[] {
-    for (const contender of [...this.#atGate.keys()]) this.#leftGate(contender, end);
-    return this.#pauses;
-  }
-
-  #leftGate(contender: string, at: Nanos): void {
-    const arrival = this.#atGate.get(contender);
-    this.#atGate.delete(contender);
+/** A contender that is still at a gate stays there until `end`. */
+export const pausesIn = (events: readonly HistoryEvent[], end: Nanos): Pause[] => {
+  const pauses: Pause[] = [];
+  const atGate = new Map<string, EventOf<'gate'>>();
+  const leaveGate = (contender: string, at: Nanos): void => {
+    const arrival = atGate.get(contender);
+    atGate.delete(contender);
     if (arrival)
-      this.#pauses.push({ contender, kind: arrival.gate === 'exit' ? 'kept' : 'gate', from: arrival.at, to: Math.max(arrival.at, at) });
+      pauses.push({ contender, kind: arrival.gate === 'exit' ? 'kept' : 'gate', from: arrival.at, to: Math.max(arrival.at, at) });
+  };
+  for (const event of events) {
+    if (event.type === 'gap')
+      pauses.push({ contender: event.writer, kind: isIdle(event) ? 'stopped' : 'blocked', from: event.from, to: event.to });
+    if (event.type === 'gate' || event.type === 'stopped') leaveGate(event.writer, event.at);
+    if (event.type === 'gate' && event.state === 'waiting') atGate.set(event.writer, event);
+    if (event.type === 'death') leaveGate(event.contender, event.at);
   }
-}
+  for (const contender of atGate.keys()) leaveGate(contender, end);
+  return pauses;
+};

@@ -7,9 +7,9 @@ import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 import { type NemesisMark, NemesisMarks } from './nemesis-marks.ts';
-import { type NodeKey, NodeKeys } from './node-keys.ts';
-import { type OverlapSpan, OverlapSpans } from './overlap-spans.ts';
-import { type Pause, Pauses } from './pauses.ts';
+import { type NodeKey, nodeKeysIn } from './node-keys.ts';
+import { type OverlapSpan, overlapSpanOf } from './overlap-spans.ts';
+import { type Pause, pausesIn } from './pauses.ts';
 import { type Segment, segmentsOf } from './segments.ts';
 import { WaitSpans } from './waiting.ts';
 
@@ -47,6 +47,9 @@ export const workloadStart = (events: Iterable<HistoryEvent>): Nanos => {
   return 0;
 };
 
+/** Each new hold is compared with at most this many open ones. Comparing all pairs would take quadratic time. */
+const COMPARED = 50;
+
 const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
   type === 'death' || type === 'kill' || (writer !== 'conductor' && type !== 'started' && type !== 'stopped');
 
@@ -59,29 +62,24 @@ export const buildTimeline = (events: Iterable<HistoryEvent>, before: readonly H
   const from = Math.max(start, lines.find(isDrawn)?.at ?? start);
   const to = lines.reduce((latest, event) => (isDrawn(event) ? Math.max(latest, event.at) : latest), from);
   const run = new RunState(begin);
-  const [waiting, pauses, overlapSpans, nemesis] = [new WaitSpans(), new Pauses(), new OverlapSpans(), new NemesisMarks()];
-  const nodeKeys = new NodeKeys();
-  const allHolds: Hold[] = [];
+  const [waiting, nemesis] = [new WaitSpans(), new NemesisMarks()];
+  const overlapping: (readonly [first: Hold, second: Hold])[] = [];
   for (const [index, event] of all.entries()) nemesis.observe(event, index + 1);
   lines.forEach((event, index) => {
     const { granted, opened } = run.observe(event, index + 1) ?? {};
-    if (opened) {
-      allHolds.push(opened);
-      overlapSpans.opened(opened, run.holds.rivalsOf(opened));
-    }
+    if (opened) for (const rival of run.holds.rivalsOf(opened).slice(-COMPARED)) overlapping.push([rival, opened]);
     waiting.observe(event, granted);
-    pauses.observe(event);
-    nodeKeys.observe(event);
   });
 
   const shown = [
     ...waiting.conclude(to).map(({ contender, key, ...wait }) => ({ contender, key, segments: [{ kind: 'waiting' as const, ...wait }] })),
-    ...allHolds.map((hold) => ({ contender: hold.contender, key: hold.key, segments: segmentsOf(hold, to) })),
+    ...run.holds.all.map((hold) => ({ contender: hold.contender, key: hold.key, segments: segmentsOf(hold, to) })),
   ];
   const byKey = grouped(shown, ({ key }) => key);
-  const paused = grouped(pauses.conclude(to), ({ contender }) => contender);
-  const overlaps = grouped(overlapSpans.conclude(to), ({ key }) => key);
-  const nodes = grouped(nodeKeys.conclude(), ({ key }) => key);
+  const paused = grouped(pausesIn(lines, to), ({ contender }) => contender);
+  const overlapSpans = overlapping.map((pair) => overlapSpanOf(...pair, to));
+  const overlaps = grouped(overlapSpans, ({ key }) => key);
+  const nodes = grouped(nodeKeysIn(lines, run.holds.grants), ({ key }) => key);
   // A program with its own work has a new name for each job, so no name is known before.
   const expectedNames = begin?.work ? [] : (begin?.contenders ?? []);
   const contenders = [...new Set([...expectedNames, ...shown.map(({ contender }) => contender)])];
