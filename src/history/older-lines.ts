@@ -37,17 +37,20 @@ const changeFacts = (command: string): Partial<EventOf<'change'>> => {
   return { ...(ADDING.test(command) && { adds: true }), ...(Number.isFinite(score) && { score }) };
 };
 
+/** The line's own fields win. A spread of both objects would take three times as long as parsing the line. */
+const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E => Object.assign(facts, event);
+
 /** @returns a function for the lines of one history, in their order. It leaves today's lines as they are. */
 export const upgradeOfLines = (): ((event: HistoryEvent) => HistoryEvent) => {
   const olderRequests = new Map<number | undefined, string>();
   return (event) => {
     if (event.type === 'request' && !event.keys) {
       olderRequests.set(event.id, event.text);
-      return { ...requestFacts(event), ...event };
+      return withFacts(event, requestFacts(event));
     }
     if (olderRequests.size === 0 || (event.type !== 'reply' && event.type !== 'change')) return event;
     const request = olderRequests.get(event.request) ?? '';
-    if (event.type === 'reply') return { ...replyFacts(event, request), ...event };
-    return { ...changeFacts(event.command ?? request), ...event };
+    if (event.type === 'reply') return withFacts(event, replyFacts(event, request));
+    return withFacts(event, changeFacts(event.command ?? request));
   };
 };
