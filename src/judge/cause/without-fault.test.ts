@@ -31,7 +31,7 @@ describe('a split brain', () => {
     expect(await withoutFault(both(stopped(first(), 'c1')))).toEqual(['split-brain']);
   });
 
-  it('is judged and explained after more than a thousand other overlaps', async () => {
+  it('is judged and explained after more than a thousand other overlaps', { tags: ['full'] }, async () => {
     const story = restart(new HistoryBuilder());
     for (let overrun = 0; overrun < 1_100; overrun += 1) both(story.acquireAndEnter('c1', NODES).wait(1_100));
     both(story.acquireAndEnter('c1', NODES));

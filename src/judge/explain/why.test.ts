@@ -247,7 +247,7 @@ describe('two holders with a majority each', () => {
     });
   });
 
-  it('explains the overlap that counts, however long the history before it', async () => {
+  it('explains the overlap that counts, however long the history before it', { tags: ['full'] }, async () => {
     const story = quorum();
     for (let turn = 0; turn < 1_500; turn += 1) story.turn(turn % 2 === 0 ? 'c1' : 'c2').observed({ 'redis-1': null });
     // c4 dies inside, and c5 comes before that is known.

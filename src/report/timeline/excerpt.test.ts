@@ -67,7 +67,7 @@ it("the tap's lines do not make a history long", async () => {
   expect(timeline?.keys[0]?.lanes.map(({ segments }) => segments.length)).toEqual([2, 2, 0]);
 });
 
-it('what would fill the memory is not drawn', async () => {
+it('what would fill the memory is not drawn', { tags: ['full'] }, async () => {
   const story = new HistoryBuilder().turn('c1').line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
   for (let more = 0; more < 3; more += 1) story.line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
   expect((await draw(story)).timeline).toBeUndefined();

@@ -1,12 +1,13 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect } from 'vitest';
 import { randomHistory } from '../../../history/random-history.fixture.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { OVERLAP_CLASSES } from '../../../model/failures.ts';
+import { itForSeeds } from '../../../model/seeds.fixture.ts';
 import { runChecker } from '../run-checker.fixture.ts';
 import { MutualExclusion } from './mutual-exclusion.ts';
 import { naiveOverlaps } from './naive-overlaps.fixture.ts';
 
-const SEEDS = Array.from({ length: 300 }, (_, seed) => seed);
+const SEEDS = { quick: 100, full: 300 };
 
 const found = (events: readonly HistoryEvent[]): string[] => {
   const [begin] = events;
@@ -16,19 +17,19 @@ const found = (events: readonly HistoryEvent[]): string[] => {
 };
 
 describe('overlaps in histories that nobody wrote by hand', () => {
-  it('are those that the naive checker finds, of every class', () => {
+  itForSeeds('are those that the naive checker finds, of every class', SEEDS, (seeds) => {
     const seen = new Map<string, number>();
-    for (const seed of SEEDS) {
+    for (const seed of seeds) {
       const { events } = randomHistory(seed, { early: 0.1, deaths: true, unusual: true });
       const naive = naiveOverlaps(events);
       expect(found(events), `seed ${seed}`).toEqual(naive.map(({ kind, lines }) => `${kind}: ${lines.join(', ')}`).toSorted());
       for (const { kind } of naive) seen.set(kind, (seen.get(kind) ?? 0) + 1);
     }
-    for (const kind of [...OVERLAP_CLASSES, 'indeterminate']) expect(seen.get(kind), kind).toBeGreaterThan(20);
+    for (const kind of [...OVERLAP_CLASSES, 'indeterminate']) expect(seen.get(kind), kind).toBeGreaterThan(seeds.length / 15);
   });
 
-  it('are as many as were planted, and none where none was', () => {
-    for (const seed of SEEDS) {
+  itForSeeds('are as many as were planted, and none where none was', SEEDS, (seeds) => {
+    for (const seed of seeds) {
       const { events, overlaps: planted } = randomHistory(seed, { early: 0.1, deaths: false });
       expect(found(events), `seed ${seed}`).toHaveLength(planted);
       expect(found(randomHistory(seed, { early: 0, deaths: false }).events), `seed ${seed}`).toEqual([]);
