@@ -9,7 +9,8 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
 }
 
-const agent = new Agent({ keepAlive: true });
+/** Toxiproxy closes a connection that is idle for a minute, and a request at that moment would fail. The timeout ends only idle ones. */
+const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 
 /** Resolves when the answer begins. */
 export const sendRequest = (url: string, { method, body, signal }: RequestOptions): Promise<IncomingMessage> =>

@@ -4,6 +4,7 @@
  */
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
+import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
@@ -100,8 +101,8 @@ export class ApplicationCoverage implements CoverageRule {
         : `No other copy took over ${hold.key}, although other work went on.`;
     const tested = { hold, successors, during, own };
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
-    if (this.#run.servers.promotion && during.some(({ kind, injectAt }) => effectsOf(kind).cutsReplication && injectAt < hold.enterAt))
-      return `The new primary never heard of ${copyOf(hold)}'s lock, so that lock kept no rival out. An older lock or a lost job may have done so.`;
+    if (this.#hasLostLock(tested))
+      return `The servers no longer had ${copyOf(hold)}'s lock, so something else kept its rivals out, such as an older lock.`;
     const from = this.#testBeganAt(tested);
     const { session, earliestExpiry } = this.#run.lock;
     const needed = Math.max(this.#interval, this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0);
@@ -114,6 +115,14 @@ export class ApplicationCoverage implements CoverageRule {
   /** The holder noticed a fault, and gave up its work. No overlap can follow. */
   #hasYielded({ hold, during }: TestedHold): boolean {
     return this.#endOf(hold) !== 'finished' && during.some(({ kind }) => !effectsOf(kind).delaysLinks && !effectsOf(kind).cutsReplication);
+  }
+
+  /** The replicas never got it, or Redis restarted without it. A queue loses the job in that restart too, so no copy can repeat it. */
+  #hasLostLock({ hold, during }: TestedHold): boolean {
+    const { begin, servers, holds } = this.#run;
+    if (servers.promotion && during.some(({ kind, injectAt }) => effectsOf(kind).cutsReplication && injectAt < hold.enterAt)) return true;
+    const hasRestarted = isRedis(begin) && during.some(({ kind, healedAt }) => effectsOf(kind).losesKeys && healedAt < hold.endAt);
+    return hasRestarted && holds.all.some(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
   }
 
   /** Long work and a stalled holder test what happens when the lease ends. */
