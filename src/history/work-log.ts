@@ -1,6 +1,6 @@
 /**
- * Copies the events of programs into the history. All programs append their `enter` and `exit` lines to one file; here these lines get sequence
- * numbers and the time at which they were read.
+ * Writes the holds of self-driven programs into the history, with sequence numbers and times. They come from the witness of a service, or from the
+ * events file, to which all programs append their `enter` and `exit` lines.
  */
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';

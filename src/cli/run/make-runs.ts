@@ -4,7 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
-import { Turns } from '../../run/testbed/turns.ts';
+import { Slots } from '../../run/testbed/slots.ts';
 import type { RunOutput } from '../output/run-output.ts';
 import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
@@ -38,7 +38,7 @@ export const makeRuns = async (
   const scheduler = new Scheduler(jobs);
   const signal = AbortSignal.any([context.signal, scheduler.signal]);
   const hasTime = (): boolean => !budget || millis(clock.now()) <= budget;
-  const printing = new Turns(1);
+  const printing = new Slots(1);
   const unrun = new Set(allCells);
   const needed = new Set(cells);
   const unfit = new Map<Cell, UnfitPair>();

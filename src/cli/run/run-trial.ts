@@ -40,13 +40,13 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   const counted = batch.add(load);
 
   const work: Task['work'] = async (goOnAlone) => {
-    using turn = await execution.pool.testbedStarts.take();
+    using slot = await execution.pool.testbedStarts.take();
     if (!isNeeded(cell)) return counted.finish(undefined);
     let keptServers: Runtime | undefined;
     const onKept = (servers: Runtime): void => {
       keptServers = servers;
     };
-    const run = async (plan: typeof firstPlan, own: Pick<ExecuteOptions, 'seed' | 'turn'>): Promise<RunResult> => {
+    const run = async (plan: typeof firstPlan, own: Pick<ExecuteOptions, 'seed' | 'slot'>): Promise<RunResult> => {
       using progress = counted.start(title);
       return await execute(plan, { ...execution, ...own, ...(trials > 1 && { trial }), progress, onKept });
     };
@@ -59,7 +59,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       const seed = `${trialSeed}-${number}`;
       return await run(planOf(seed), { seed });
     };
-    const result = await repeatUntilAnswered((number) => (number === 1 ? run(firstPlan, { seed: trialSeed, turn }) : runAgain(number)), {
+    const result = await repeatUntilAnswered((number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)), {
       retries,
       mayRepeat: () => isNeeded(cell) && hasTime(),
       onRepeat: say,

@@ -39,6 +39,8 @@ export const beginLineOf = (
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && takesOrders);
   const isUnkept = !story.steps.some(({ detain }) => detain) && !(traits?.service?.callsWork && hasTrials(story));
+  // The judge looks for the lock of each key that the work names, unless the test keeps the holders of an application inside.
+  const hasLockPerKey = traits?.jobLock !== undefined || (traits?.service !== undefined && (!application || isUnkept));
   // An adapter keeps the question of a story. An application has stories of its own.
   const asked = askedBy((application ? undefined : scenario.stories[topology]) ?? story, topology);
   return {
@@ -66,7 +68,7 @@ export const beginLineOf = (
     ...(application && {
       application: { interval: application.interval, ...(log?.leader && { leads: true }), ...(isUnkept && { unkept: true }) },
     }),
-    ...((traits?.jobLock !== undefined || (traits?.service && (!application || isUnkept))) && { lockPer: traits.isQueue ? 'job' : 'key' }),
+    ...(hasLockPerKey && { lockPer: traits?.isQueue ? 'job' : 'key' }),
     ...(traits?.jobLock === null && { unwatched: true }),
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),

@@ -47,8 +47,8 @@ export interface ExecuteOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Shared with the other runs of the command. Default: nothing is shared. */
   readonly pool?: TestbedPool;
-  /** Its turn to start. Default: it waits for one. */
-  readonly turn?: Disposable;
+  /** Its permission to start. Default: it waits for one. */
+  readonly slot?: Disposable;
 }
 
 /**
@@ -59,7 +59,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool } = options;
   const { compose = readComposeFile(composePath()), onKept = (servers) => progress.say(keptInWords(servers)) } = options;
   const { deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) } } = options;
-  using turn = options.turn ?? (await pool?.testbedStarts.take());
+  using slot = options.slot ?? (await pool?.testbedStarts.take());
   using _ = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story), options.signal);
   const { signal } = deadline;
@@ -83,7 +83,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     progress,
     environment,
     pool,
-    onStarted: () => turn?.[Symbol.dispose](),
+    onStarted: () => slot?.[Symbol.dispose](),
   });
 
   const runErrors: unknown[] = [];

@@ -68,11 +68,11 @@ export class StoryRunner implements Disposable {
     onStep,
     mayBePartial,
   }: StoryRun): Promise<RunResult | undefined> {
-    using turn = await this.#options.pool?.testbedStarts.take();
+    using slot = await this.#options.pool?.testbedStarts.take();
     if (signal.aborted) return undefined;
     const result = await execute(planStory(story, { lock, topology }, seed, name), {
       ...this.#options,
-      ...(turn && { turn }),
+      ...(slot && { slot }),
       progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },
       seed,
       signal,

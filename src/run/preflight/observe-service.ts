@@ -1,6 +1,6 @@
 /**
- * Finds the traits of a service. One copy works without faults until a witness has shown its holds. A service whose lock is found among its requests,
- * and whose copies the test can hold back, is steered through all stories. Any other is an application, and is judged by its work alone.
+ * Finds the traits of a service. One copy works without faults until a witness has shown its holds. A service whose lock is found among its requests
+ * gets the usual stories, and is steered through them if one key recurs. Any other is an application, and is judged by its work alone.
  */
 
 import type { Contract } from '../../model/contract.ts';

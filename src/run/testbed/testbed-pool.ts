@@ -1,20 +1,20 @@
 /**
- * What the test beds of one command share: the processes of contenders, since to start Node takes longer than most of what they do, and turns to
+ * What the test beds of one command share: the processes of contenders, since to start Node takes longer than most of what they do, and slots to
  * start. A process stays only if it reports that nothing is left of its run. Programs and modules of the user never outlive their run.
  */
 import type { ChildProcess } from 'node:child_process';
-import { Turns } from './turns.ts';
+import { Slots } from './slots.ts';
 
 export class TestbedPool implements AsyncDisposable {
   readonly #idle = new Map<ChildProcess, () => void>();
   /** Starting needs the processors, and a run that has started mostly waits. */
-  readonly testbedStarts: Turns;
+  readonly testbedStarts: Slots;
   /** More programs at once would be ready no sooner, and would delay every answer in the runs under way. */
-  readonly programStarts: Turns;
+  readonly programStarts: Slots;
 
   constructor(processors: number) {
-    this.testbedStarts = new Turns(processors);
-    this.programStarts = new Turns(processors + 1);
+    this.testbedStarts = new Slots(processors);
+    this.programStarts = new Slots(processors + 1);
   }
 
   /** A contender's process that waits for a run, if there is one. */

@@ -50,7 +50,12 @@ export class Traps implements AsyncDisposable {
     return new Traps(await Promise.all(specs.map((one) => tap.setTrap(one))), scope);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  /** Lets through what the traps hold back. */
+  async lift(): Promise<void> {
     await Promise.all(this.#traps.map((trap) => trap.lift()));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.lift();
   }
 }

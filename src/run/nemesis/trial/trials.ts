@@ -103,9 +103,9 @@ export class Trials {
     if (!(await this.#inject(step, trial, fault, sprung, traps))) return 'unproved';
     if (!traps && !playsFirst) void play();
     // The contender gets its reply as soon as a fault of the catalogue stands. A cancellation must reach it before the reply.
-    if (typeof fault !== 'string' && !cancels) await traps?.[Symbol.asyncDispose]();
+    if (typeof fault !== 'string' && !cancels) await traps?.lift();
     await this.#moves.duringFault(trial);
-    if (cancels) await traps?.[Symbol.asyncDispose]();
+    if (cancels) await traps?.lift();
     const next = trial.next && { phase, fault: trial.next, ...(trial.nodes && { nodes: trial.nodes }) };
     await using nextTraps = next && (await this.#setTraps(next));
     if (!(await this.#options.heal(step))) return 'unproved';
@@ -132,7 +132,7 @@ export class Trials {
       await this.#moves.duringFault(trial);
       await heal(step);
     }
-    await traps[Symbol.asyncDispose]();
+    await traps.lift();
   }
 
   #inject(step: string, { nodes }: Trial, fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[], traps?: Traps): Promise<boolean> {

@@ -1,23 +1,23 @@
 import { expect, it } from 'vitest';
-import { Turns } from './turns.ts';
+import { Slots } from './slots.ts';
 
 it('lets as many start at once as it says, in the order in which they came', async () => {
-  const limited = new Turns(2);
+  const limited = new Slots(2);
   const started: string[] = [];
   const start = (name: string): Promise<Disposable> =>
-    limited.take().then((turn) => {
+    limited.take().then((slot) => {
       started.push(name);
-      return turn;
+      return slot;
     });
-  const turns = ['a', 'b', 'c', 'd'].map(start);
-  const first = await turns[0];
-  await turns[1];
+  const slots = ['a', 'b', 'c', 'd'].map(start);
+  const first = await slots[0];
+  await slots[1];
   expect(started).toEqual(['a', 'b']);
   first?.[Symbol.dispose]();
-  first?.[Symbol.dispose](); // a turn ends once
-  await turns[2];
+  first?.[Symbol.dispose](); // a slot ends once
+  await slots[2];
   expect(started).toEqual(['a', 'b', 'c']);
-  (await turns[1])?.[Symbol.dispose]();
-  await turns[3];
+  (await slots[1])?.[Symbol.dispose]();
+  await slots[3];
   expect(started).toEqual(['a', 'b', 'c', 'd']);
 });

@@ -1,5 +1,5 @@
 /** Lets a limited number of tasks go on at once, in the order in which they asked. */
-export class Turns {
+export class Slots {
   #free: number;
   readonly #waiting: (() => void)[] = [];
 
