@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 const SOURCE = join(import.meta.dirname, '..');
 const LITERAL_DURATION = /\bnanos\([1-9]|const [A-Z_]+: (Millis|Nanos) = [1-9][\d_]*;/;
 /** Logs have their own clocks. The range of plausible Unix times is no tolerance. */
-const EXEMPT = /\.(test|fixture)\.ts$|^judge\/logs\/|^history\/stored-times\.ts$/;
+const EXEMPT = /\.(test|fixture)\.ts$|^judge\/logs\/|^history\/stored-lock\.ts$/;
 
 test('the judge takes every duration from the table of tolerances', () => {
   const files = readdirSync(SOURCE, { recursive: true, encoding: 'utf8' }).filter((file) => /^(judge|history)\/.*\.ts$/.test(file));

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { decodeLock, fieldsOf } from '../../../history/stored-lock.ts';
 import { messageOf } from '../../../model/errors.ts';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
-import type { Millis } from '../../../model/time.ts';
+import { clockFrom, type Millis, newOrigin } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';
 import type { Node } from '../../cluster.ts';
@@ -53,6 +53,7 @@ export class RedisServer extends RedisConnection implements Server {
   readonly #endpoint: Endpoint;
   /** A server of the user, whose other databases are not ours to read. */
   readonly #isExternal: boolean;
+  readonly #clock = clockFrom(newOrigin());
 
   constructor(name: string, endpoint: Endpoint, isExternal = false) {
     super(name, endpoint);
@@ -111,7 +112,7 @@ export class RedisServer extends RedisConnection implements Server {
     // The key may have expired between the two commands.
     if (string === null || pttl === GONE) return null;
     if (string !== undefined)
-      return decodeLock(fieldsOf(String(string)), Date.now()).isFree ? null : { value: String(string), pttl: Number(pttl) };
+      return decodeLock(fieldsOf(String(string)), this.#clock.wall()).isFree ? null : { value: String(string), pttl: Number(pttl) };
     const type = String(await this.#read(db, 'TYPE', key));
     const words = await this.#words(db, key, type);
     if (type === 'none' || words?.length === 0) return null;
@@ -121,7 +122,7 @@ export class RedisServer extends RedisConnection implements Server {
       return { value, pttl: left, content: [await this.#read(db, 'ZRANGE', key, '0', '-1', 'WITHSCORES')].flat(2).join(' ') };
     if (!words || type !== 'hash') return { value, pttl: left };
     const fields = Object.fromEntries(words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])));
-    const { owner, isFree } = decodeLock(fields, Date.now());
+    const { owner, isFree } = decodeLock(fields, this.#clock.wall());
     return isFree ? null : { value: owner, pttl: left, ...(owner !== value && { content: JSON.stringify(fields) }) };
   }
 
