@@ -11,6 +11,7 @@ import { RECORDING_LAG } from '../../model/tolerances.ts';
 /** Whether every change before this time is recorded: the record goes on for long enough, or each store has shown the effect of a later request. */
 export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
   if (at + RECORDING_LAG <= entries.end) return true;
+  if (at > entries.end) return false;
   const isLater = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
   return storesOf(entries.all.filter(({ created, ended }) => isLater(created) || isLater(ended))).size >= entries.stores.length;
 };
