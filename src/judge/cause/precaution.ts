@@ -29,7 +29,7 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
 
 /** The measured lease is the evidence that a lock has run out. A holder that was cut off was running, and could have watched the time. */
 const ofApplication = ({ overlap: { earlier, later } }: DiagnosedOverlap, { run }: Facts): PrecautionName | undefined => {
-  const holdUps = [earlier, later].flatMap((hold) => holdUpsAt(hold, later.enterAt, run));
+  const holdUps = holdUpsAt(earlier, later.enterAt, run);
   if (holdUps.length > 0) return holdUps.every(({ kind }) => effectsOf(kind).cutsLinks) ? 'no-lost-signal' : undefined;
   return run.faults.all.length === 0 && run.lock.session !== undefined ? 'no-renewal' : undefined;
 };

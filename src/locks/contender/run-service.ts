@@ -67,14 +67,18 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean => traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
 /**
- * A command that runs once may fail because another copy has the lock. In a preflight, only the first end of the first copy must be a success.
+ * A command that runs once may fail because another copy has the lock. In a preflight, only the first end of a copy that starts alone must be a
+ * success.
  */
 const isRunAgain = (
   { code }: EndedError,
   isFirstEnd: boolean,
-  { name, incarnation }: Assignment,
+  { name, incarnation, workload }: Assignment,
   { traits }: CustomLockAssignment,
-): boolean => (traits ? traits.service?.application?.runsOnce === true : code === 0 || !isFirstEnd || name !== 'c1' || incarnation > 1);
+): boolean => {
+  const isAlone = isFirstEnd && name === 'c1' && incarnation === 1 && workload.contenders === 1;
+  return traits ? traits.service?.application?.runsOnce === true : code === 0 || !isAlone;
+};
 
 /** Resolves when the contender must stop. @throws EndedError if the service ends */
 export const runService = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {

@@ -29,7 +29,7 @@ const observe = async (source: Program, on: TopologyKind, options: PreflightOpti
   let witness: ServiceWitness | undefined;
   try {
     // The witness must be there before the first call.
-    await bed.prepare(source, on, { contenders: 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [0, 0] }, async () => {
+    await bed.prepare(source, on, { contenders: done ? 2 : 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [0, 0] }, async () => {
       witness = await bed.openWitness(done ?? { hasOwnWork: true, callsWork: true }, serviceOptions);
     });
     if (!witness) throw new Error('the test bed has no witness');

@@ -3,6 +3,7 @@ import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
@@ -45,7 +46,19 @@ export class PeriodCoverage implements CoverageRule {
     if (!this.#hasMetWork(fault)) return { met: false, gap: `"${fault.words}" came in a period without work.` };
     const wasKilled = ({ end, abandoned }: Hold): boolean => end === 'death' || abandoned === 'killed';
     const hasMissed = effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
-    return { met: true, gap: hasMissed ? `"${fault.words}" met nobody at work: is the work too short?` : undefined };
+    if (hasMissed) return { met: true, gap: `"${fault.words}" met nobody at work: is the work too short?` };
+    return {
+      met: true,
+      gap: this.#lacksRival(fault) ? `No copy was answered after "${fault.words}", so none could repeat the job.` : undefined,
+    };
+  }
+
+  /** The late request of an application may die with its server, and its paused timer may skip the period. */
+  #lacksRival({ kind, provedAt }: FaultSpan): boolean {
+    const { begin, traffic, servers } = this.#run;
+    if (!begin.application || !effectsOf(kind).losesKeys) return false;
+    const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, servers.promotion?.at ?? provedAt, NEVER));
+    return !requests.some(({ reply }) => reply && !reply.error);
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {

@@ -4,6 +4,7 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { TAP } from '../../../model/conversation.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
@@ -50,11 +51,11 @@ export class OncePer implements Checker {
   };
 
   /**
-   * The job of an application may have waited in a queue, so it may belong to any earlier period that had none. A timer that fires late in its period
+   * The job of an application may have waited in a queue, so it may belong to any earlier period in which its key had none. A timer that fires late in its period
    * may have had its first job begin in the next one. Such a timer shows in a job that begins in the second half of a period.
    */
-  get #firstPeriod(): number {
-    const [first = 0, second = first] = this.#holds.map(({ enterAt }) => enterAt);
+  #firstPeriodOf(holdsOfKey: readonly Hold[]): number {
+    const [first = 0, second = first] = holdsOfKey.map(({ enterAt }) => enterAt);
     const half = nanos(this.#periods.period.length) / 2;
     const firesLate = this.#holds.some(({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half);
     return this.#periods.numberAt(first) - Number(firesLate && second - first > half);
@@ -147,8 +148,8 @@ export class OncePer implements Checker {
   }
 
   conclude() {
-    const firstPeriod = this.#firstPeriod;
-    const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriod));
+    const firstPeriods = new Map([...grouped(this.#holds, ({ key }) => key)].map(([key, holds]) => [key, this.#firstPeriodOf(holds)]));
+    const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
     const done = jobs.filter(({ hold }) => hold.end === 'exit');
     const [repeats, skipped] = [this.#repeats(done), this.#skipped(jobs)];
     const periods = new Set(done.map(({ latest }) => latest)).size;
