@@ -22,28 +22,27 @@ export const renderPage = (applications: readonly Application[], stored: readonl
   const rowsOf = (hasMistake: boolean) =>
     applications.flatMap((application) => {
       const results = stored.filter((one) => one.application === application.name && one.hasMistake === hasMistake).slice(-MOST_RESULTS);
-      const link = `[${application.title}](../bench/applications/${application.name})`;
-      return results.length === 0 ? [] : [{ ...application, link, results }];
+      return results.length === 0 ? [] : [{ ...application, results }];
     });
   const [correct, mistaken] = [rowsOf(false), rowsOf(true)];
   const shown = [...correct, ...mistaken].flatMap(({ results }) => results);
   const all = (part: (result: Result) => string): string => list([...new Set(shown.map(part))]);
-  const answers = correct.map(({ link, kind, results }) => [
-    link,
+  const answers = correct.map(({ title, kind, results }) => [
+    title,
     kind,
     ...QUESTION_IDS.map((question) => answerInWords(results, question)),
     String(results.length),
     rangeOf(results.map(({ took }) => took / 1_000)),
   ]);
-  const mistakes = mistaken.flatMap(({ name, link, mistake, results }) => {
+  const mistakes = mistaken.flatMap(({ name, title, mistake, results }) => {
     if (!mistake) return [];
     const without = correct.find((row) => row.name === name)?.results ?? [];
-    return [[link, mistake.what, mistake.question, answerInWords(without, mistake.question), answerInWords(results, mistake.question)]];
+    return [[title, mistake.what, mistake.question, answerInWords(without, mistake.question), answerInWords(results, mistake.question)]];
   });
   return `# Applications
 
 Each application is set up as its documentation shows, with short timeouts, and with at most one line in its job that calls [the work address](test-your-service.md).
-Its folder has the sources, and the command in \`application.yaml\`. The answers hold for that version and configuration. [Reports](reports.md#the-questions) explains them.
+Its folder in \`bench/applications\` has the sources, and the command in \`application.yaml\`. The answers hold for that version and configuration. [Reports](reports.md#the-questions) explains them.
 
 ## What each survives
 
