@@ -57,8 +57,8 @@ export class PeriodCoverage implements CoverageRule {
   #lacksRival({ kind, provedAt }: FaultSpan): boolean {
     const { begin, traffic, servers } = this.#run;
     if (!begin.application || !effectsOf(kind).losesKeys) return false;
-    const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, servers.promotion?.at ?? provedAt, NEVER));
-    return !requests.some(({ reply }) => reply && !reply.error);
+    const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, 0, NEVER));
+    return !requests.some(({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt));
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
