@@ -4,11 +4,13 @@ import { messageOf } from '../../src/model/errors.ts';
 import { KINDS } from '../../src/servers/kinds.ts';
 import { checkLocalMode, lookForProgram } from '../../src/servers/runtime/programs.ts';
 
-/** For `tests/other-servers` and `--stack`. */
-const OTHER_PROGRAMS = ['mongod', 'mariadbd', 'nats-server', 'docker-compose'];
+/** For Kubernetes, `tests/other-servers` and `--stack`. */
+const ONLY_IN_FULL = ['kube-apiserver', 'mongod', 'mariadbd', 'nats-server', 'docker-compose'];
 
 export const missingServers = (full: boolean): readonly string[] =>
-  [...new Set([...KINDS.map(({ image }) => image.program), ...(full ? OTHER_PROGRAMS : [])])].filter((name) => !lookForProgram(name));
+  [...new Set([...KINDS.map(({ image }) => image.program), ...ONLY_IN_FULL])].filter(
+    (name) => (full || !ONLY_IN_FULL.includes(name)) && !lookForProgram(name),
+  );
 
 /** Why no end-to-end test can run here; undefined if they can. */
 export const obstacleToRuns = (): Promise<string | undefined> => checkLocalMode().then(() => undefined, messageOf);

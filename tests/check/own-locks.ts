@@ -31,7 +31,7 @@ const LANGUAGES = [
 ];
 
 /** The starters that tests with the tag `quick` run. */
-const QUICK_LANGUAGES = ['leader-election-python', 'python', 'queue', 'module'];
+const QUICK_LANGUAGES = ['python', 'module'];
 
 /** Go builds client-go faster without optimisation and debug information. */
 const QUICK_BUILD = { GOFLAGS: `${process.env['GOFLAGS'] ?? ''} '-gcflags=all=-N -l -dwarf=false'`, GOGC: '400', CGO_ENABLED: '0' };

@@ -2,6 +2,7 @@
  * Every command in the README and the docs does what it is for, up to the point where it would start servers: there are none here to start.
  * What comes after that is tested where the servers are.
  */
+// @module-tag full
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -54,7 +54,7 @@ it.runIf(hasServer && python.there).concurrent(
 
 const LOCAL = ['--ttl', '6000', '--infra', 'local'];
 
-it.runIf(hasServer && python.there).concurrent('Python: a paused leader overlaps with its successor', { tags: ['quick'] }, async () => {
+it.runIf(hasServer && python.there).concurrent('Python: a paused leader overlaps with its successor', async () => {
   expectRuns(await run(python, 'pause-holder', ...LOCAL), [{ verdict: 'violated', topology: 'kubernetes' }]);
 });
 

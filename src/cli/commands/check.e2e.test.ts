@@ -1,5 +1,4 @@
 /** `check` as a user runs it on files of any origin. No servers. */
-// @module-tag quick
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +27,7 @@ const violated = textOf(
 );
 
 describe('check', () => {
-  it('reports in words as the run does, and ends with its exit code', () => {
+  it('reports in words as the run does, and ends with its exit code', { tags: ['quick'] }, () => {
     writeFileSync(join(folder, 'history.jsonl'), violated);
     const { code, stdout, stderr } = check(['history.jsonl']);
     expect(stdout).toMatch(/TIMELINE {2}lock:orders/);
@@ -93,7 +92,7 @@ describe('check', () => {
     expect(check(['-', '--clock-error', 'little'], log).stderr).toMatch(/^redlock-chaos: --clock-error little: not a length of time/);
   });
 
-  it('judges several logs as one, in a folder or packed, and quotes their lines', () => {
+  it('judges several logs as one, in a folder or packed, and quotes their lines', { tags: ['quick'] }, () => {
     const line = (who: string, what: string, second: number): string =>
       `2026-03-04T10:15:0${second}.000Z INFO ${who} ${what} lock ledger\n`;
     const logs = join(folder, 'logs');

@@ -43,13 +43,14 @@ describe.each(MODES)('in %s mode', (mode) => {
   const start = (scenario: string): RunningCommand =>
     new RunningCommand(['run', '-s', scenario, '-l', 'redlock', '--ttl', '10000', '--infra', mode]);
 
-  it.each(MOMENTS[mode])('nothing is left of a command killed while %s', { tags: ['quick'] }, async (moment) => {
-    using command = start('pause-holder'); // the holder is stopped while it waits for "go"
-    await command.says(moment);
-    command.child.kill('SIGKILL');
-    await command.finished;
-    await nothingLeft();
-  });
+  for (const moment of MOMENTS[mode])
+    it(`nothing is left of a command killed while ${moment}`, { tags: /starting|step/.test(moment) ? ['quick'] : [] }, async () => {
+      using command = start('pause-holder'); // the holder is stopped while it waits for "go"
+      await command.says(moment);
+      command.child.kill('SIGKILL');
+      await command.finished;
+      await nothingLeft();
+    });
 
   it('clean removes what is left of a killed run, down what was kept, and neither touches a live run', async () => {
     const up = await redlockChaos('up', '--infra', mode);

@@ -41,8 +41,8 @@ const LOCKS = [
   ['consul', 'consul', { failover: SAFE }],
 ] as const;
 
-/** For the default check: a program, a job queue and a module. */
-const QUICK = ['python on single', 'queue on sentinel', 'module on independent'];
+/** For the default check: a program and a module. */
+const QUICK = ['python on single', 'module on independent'];
 
 /** The class of the overlap, for each scenario with a violation. */
 const CLASSES: Readonly<Record<string, string>> = {

@@ -1,5 +1,4 @@
 /** Faults of contenders, on real processes: proved where they landed, not proved where they were made not to. */
-// @module-tag quick
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -92,7 +91,7 @@ const prove = async (field: FaultContext, spec: FaultSpec, sabotage?: () => unkn
   return proved;
 };
 
-it('stop-contender: every process of the group, and not where it goes on', async () => {
+it('stop-contender: every process of the group, and not where it goes on', { tags: ['quick'] }, async () => {
   await withContender(async (field) => {
     expect(await prove(field, { kind: 'stop-contender', contender: 'the holder' })).toBe(true);
     expect(await prove(field, { kind: 'stop-contender', contender: 'c1' }, () => field.contenders.resume('c1'))).toBe(false);

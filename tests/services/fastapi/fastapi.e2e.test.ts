@@ -1,6 +1,5 @@
 /** FastAPI with threads and redis-py, judged from its log. */
 // @module-tag prepared
-// @module-tag quick
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, pythonOf, runService, SHIP } from '../service.fixture.ts';
@@ -15,7 +14,7 @@ describe.skipIf(!isPrepared('fastapi/lib'))('a FastAPI shop', () => {
     expectRuns(runs, [{ verdict: 'holds' }]);
   });
 
-  it("has a bug if it deletes another holder's key", async () => {
+  it("has a bug if it deletes another holder's key", { tags: ['quick'] }, async () => {
     const { runs } = await runService('delayed-release', '--on', 'single', ...MISTAKE, ...SHIP, ...SHOP);
     expectRuns(runs, [{ verdict: 'violated', mistakes: expect.arrayContaining(['release:foreign-delete']) }]);
   });
