@@ -6,6 +6,7 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
+import { leastRemaining } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
 
@@ -23,13 +24,15 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   // A copy that was held up while its rival took over may still be working under its old lock.
   if (isOfSlowStart(later, run) || holdUpsAt(later, earlier.enterAt, run).length > 0) return 'overrun';
   const name = classOfUnseen(earlier, later, run);
-  // One experiment has shown that the lease is renewed, which does not prove that it always is.
-  const mayHaveEnded = run.lock.session !== undefined && later.enterAt - earlier.enterAt > run.lock.earliestExpiry;
+  // One experiment has shown that the lease is renewed, which does not prove that it always is. A lease that is not renewed counts from the claim of
+  // the job, which may come long before its call.
+  const { session, renews, earliestExpiry } = run.lock;
+  const mayHaveEnded = session !== undefined && later.enterAt - earlier.enterAt > (renews ? earliestExpiry : leastRemaining(session));
   if (name !== 'split-brain') return name;
   if (mayHaveEnded) return 'overrun';
   // A copy that entered long after its last reply may have been granted a lease that had ended by then.
-  const mayBeLate = (hold: Hold): boolean => later.enterAt - (run.answeredBefore.get(hold) ?? hold.enterAt) > run.lock.earliestExpiry;
-  return run.lock.session !== undefined && [earlier, later].some(mayBeLate) ? 'undetermined' : name;
+  const mayBeLate = (hold: Hold): boolean => later.enterAt - (run.answeredBefore.get(hold) ?? hold.enterAt) > earliestExpiry;
+  return session !== undefined && [earlier, later].some(mayBeLate) ? 'undetermined' : name;
 };
 
 /** Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy up, are what the scenario tests. */
