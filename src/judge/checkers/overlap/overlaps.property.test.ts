@@ -17,7 +17,7 @@ const found = (events: readonly HistoryEvent[]): string[] => {
 };
 
 describe('overlaps in histories that nobody wrote by hand', () => {
-  itForSeeds('are those that the naive checker finds, of every class', SEEDS, (seeds) => {
+  itForSeeds('match the overlaps of the naive checker, in every class', SEEDS, (seeds) => {
     const seen = new Map<string, number>();
     for (const seed of seeds) {
       const { events } = randomHistory(seed, { early: 0.1, deaths: true, unusual: true });
