@@ -110,16 +110,18 @@ export const retriesOf = ({ retries = 2 }: RunFlags): number => {
 export interface Jobs {
   /** Also on a busy machine. */
   readonly least: number;
-  /** While the machine has room for them. */
+  /** While this process need not wait for a processor. */
   readonly most: number;
+  /** While the processors are partly idle, as when runs wait for long leases. */
+  readonly whileIdle: number;
   /** On average, for estimates of time. */
   readonly usual: number;
 }
 
-/** Default jobs for each processor, and their limit. A Docker engine starts containers one by one. */
+/** Default jobs for each processor, and their limits. A Docker engine starts containers one by one, and has about 30 networks. */
 const USUAL_JOBS = {
-  local: { least: 2, usual: 3, most: 6, limit: 12 },
-  docker: { least: 1, usual: 1, most: 1, limit: 4 },
+  local: { least: 2, usual: 3, most: 6, limit: 12, whileIdle: 48 },
+  docker: { least: 1, usual: 1, most: 1, limit: 4, whileIdle: 12 },
 } as const satisfies Record<Deployment['mode'], Jobs & { readonly limit: number }>;
 
 /** Runs that wait for a long lease need no processor, but memory for their programs. */
@@ -134,9 +136,9 @@ export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], w
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {
-    const { least, usual, most, limit } = USUAL_JOBS[mode];
+    const { least, usual, most, limit, whileIdle } = USUAL_JOBS[mode];
     const inAll = (each: number): number =>
       fixed ?? Math.max(Math.min(each * availableParallelism(), limit), Math.min(waiting + 1, MOST_WAITING_JOBS));
-    return { least: inAll(least), usual: inAll(usual), most: inAll(most) };
+    return { least: inAll(least), usual: inAll(usual), most: inAll(most), whileIdle: fixed ?? whileIdle };
   };
 };

@@ -5,12 +5,14 @@ import { RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
+import type { Admit } from '../../run/hunt/sweep/run-batches.ts';
 import { INFRA_CHOICES } from '../../run/testbed/choose-mode.ts';
 import { lengthOfTime, oneOf, repeated, variable, wholeNumber } from '../options.ts';
 import { addRenamedOption } from '../renamed-options.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { CommandContext } from '../run/run-context.ts';
 import { jobsOf, type RunFlags } from '../run-flags.ts';
+import { Scheduler } from '../scheduling/scheduler.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 
 const DEFAULT_TIME: Millis = 600_000;
@@ -43,7 +45,7 @@ export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'cl
   readonly runner: StoryRunner;
   readonly jobs: number;
   /** For trials, which mostly wait. */
-  readonly mostJobs: number;
+  readonly admit: Admit;
   /** Aborts when time is over, or the user interrupts. */
   readonly signal: AbortSignal;
   /** Until `--for` is over. */
@@ -66,9 +68,10 @@ export const onHuntBed = async (
   using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
   const timeLeft = (): Millis => Math.max(0, time - millis(clock.now()));
   using deadline = withDeadline(timeLeft(), signal);
-  // A hunt has short leases, so it starts no further runs while the machine has room.
-  const { least: jobs, most: mostJobs } = jobsIn(deployment.mode);
-  const exitCode = await work({ flags, progress, clock, runner, jobs, mostJobs, signal: deadline.signal, timeLeft }, cell);
+  const jobs = jobsIn(deployment.mode);
+  const { admit } = new Scheduler(jobs);
+  // Drawn schedules have short leases, so no further ones start while the machine has room.
+  const exitCode = await work({ flags, progress, clock, runner, jobs: jobs.least, admit, signal: deadline.signal, timeLeft }, cell);
   const { reason } = signal;
   process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;
 };

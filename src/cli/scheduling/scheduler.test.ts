@@ -1,12 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import type { MachineLoad } from './machine-load.ts';
 import { Scheduler, type Task } from './scheduler.ts';
 
 /** Tasks that run until the test ends them. Each action resolves to the names of the tasks that are running after it. */
 const schedule = (least: number, most: number, tasks: Readonly<Record<string, Partial<Task>>>) => {
   const running = new Map<string, { end(error?: Error): void; goOnAlone(): Promise<void> }>();
-  let answer = (_: boolean): void => {};
-  const hasRoom = (signal: AbortSignal): Promise<boolean> =>
+  let answer = (_: MachineLoad): void => {};
+  const measure = (signal: AbortSignal): Promise<MachineLoad> =>
     new Promise((resolve, reject) => {
       answer = resolve;
       signal.addEventListener('abort', reject);
@@ -15,7 +16,7 @@ const schedule = (least: number, most: number, tasks: Readonly<Record<string, Pa
     new Promise<void>((resolve, reject) => {
       running.set(name, { goOnAlone, end: (error) => (error ? reject(error) : resolve()) });
     }).finally(() => running.delete(name));
-  const scheduler = new Scheduler({ least, most }, hasRoom);
+  const scheduler = new Scheduler({ least, most, whileIdle: most === least ? most : most + 1 }, measure);
   const all = Object.entries(tasks).map(([name, task]) => ({ alone: false, usual: 0, work: workOf(name), ...task }));
   const outcome = scheduler.runAll(all).catch((error: unknown) => error);
   const after = async (action = (): void => {}): Promise<string> => {
@@ -29,7 +30,7 @@ const schedule = (least: number, most: number, tasks: Readonly<Record<string, Pa
     outcome,
     after,
     goOnAlone: (name: string) => running.get(name)?.goOnAlone(),
-    answering: (isRoom: boolean) => after(() => answer(isRoom)),
+    answering: (load: MachineLoad) => after(() => answer(load)),
     ending: (name: string, error?: Error) => after(() => running.get(name)?.end(error)),
   };
 };
@@ -38,16 +39,25 @@ const FIVE = { a: {}, b: {}, c: {}, d: {}, e: {} };
 
 it('starts one more task each time the machine has room, up to the limit', async () => {
   const { answering } = schedule(2, 4, FIVE);
-  expect(await answering(false)).toBe('ab');
-  expect(await answering(true)).toBe('abc');
-  expect(await answering(false)).toBe('abc');
-  expect(await answering(true)).toBe('abcd');
-  expect(await answering(true)).toBe('abcd');
+  expect(await answering('busy')).toBe('ab');
+  expect(await answering('responsive')).toBe('abc');
+  expect(await answering('busy')).toBe('abc');
+  expect(await answering('responsive')).toBe('abcd');
+  expect(await answering('responsive')).toBe('abcd');
+  expect(await answering('idle')).toBe('abcde');
+});
+
+it('lets admitted runs take turns with the waiting tasks', async () => {
+  const { scheduler, after, ending } = schedule(2, 2, FIVE);
+  const admitted = scheduler.admit();
+  expect([await ending('a'), await ending('b')]).toEqual(['bc', 'c']);
+  const place = await admitted;
+  expect(await after(() => place[Symbol.dispose]())).toBe('cd');
 });
 
 it('keeps only the least number of tasks running on a busy machine', async () => {
   const { answering, ending } = schedule(2, 4, FIVE);
-  expect(await answering(true)).toBe('abc');
+  expect(await answering('responsive')).toBe('abc');
   expect(await ending('a')).toBe('bc');
   expect(await ending('b')).toBe('cd');
 });
@@ -62,16 +72,16 @@ it('keeps the order with one job', async () => {
   expect([await after(), await ending('x'), await ending('a')]).toEqual(['x', 'a', 'b']);
 });
 
-it('lets a task go on alone when the others have ended, and starts none beside it', async () => {
-  const { after, ending, goOnAlone } = schedule(2, 2, FIVE);
+it('lets a task go on alone when the others have ended', async () => {
+  const { after, ending, goOnAlone } = schedule(2, 2, { a: {}, b: {}, c: {} });
   let isAlone = false;
   await after();
   void goOnAlone('a')?.then(() => {
     isAlone = true;
   });
-  expect([await after(), isAlone]).toEqual(['ab', false]);
-  expect([await ending('b'), isAlone]).toEqual(['a', true]);
-  expect(await ending('a')).toBe('cd');
+  expect([await after(), isAlone]).toEqual(['abc', false]);
+  expect([await ending('b'), isAlone]).toEqual(['ac', false]);
+  expect([await ending('c'), isAlone]).toEqual(['a', true]);
 });
 
 it('starts no task after a failure, and throws when the running ones have ended', async () => {

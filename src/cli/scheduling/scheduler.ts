@@ -2,45 +2,32 @@
  * Decides when each run starts. A run waits for most of its time, so more runs at once end sooner. But this process injects and proves the faults
  * of all of them. Once it has to wait for a processor, faults land late, and runs prove nothing.
  */
-import { pause } from '../../model/deadline.ts';
-import { clockFrom, type Millis, millis } from '../../model/time.ts';
+import type { Millis } from '../../model/time.ts';
 import type { Jobs } from '../run-flags.ts';
-
-/** Together, the timers last long enough to show the load of the latest run. */
-const TIMERS = 20;
-const TIMER: Millis = 20;
-/** On an idle machine a timer is late by less than a millisecond. */
-const TOLERATED_DELAY: Millis = 2;
-
-/** Whether timers of this process fire on time. @throws the signal's reason */
-const isPunctual = async (signal: AbortSignal): Promise<boolean> => {
-  const { now } = clockFrom('0');
-  const began = now();
-  for (let timer = 0; timer < TIMERS; timer += 1) await pause(TIMER, signal);
-  return millis(now() - began) < TIMERS * (TIMER + TOLERATED_DELAY);
-};
+import { type MachineLoad, measureLoad } from './machine-load.ts';
 
 export interface Task {
   /** No other task runs beside it. */
   readonly alone: boolean;
   /** How long it usually takes. */
   readonly usual: Millis;
-  /** `goOnAlone` resolves when the other running tasks have ended. No task starts from then on, until this one ends. */
+  /** `goOnAlone` resolves when the other tasks have ended. */
   readonly work: (goOnAlone: () => Promise<void>) => Promise<void>;
 }
 
+type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
+
 export class Scheduler {
-  readonly #jobs: Pick<Jobs, 'least' | 'most'>;
-  readonly #hasRoom: typeof isPunctual;
-  readonly #waiting: { readonly task: Task; readonly start: () => void }[] = [];
-  readonly #running = new Set<Task>();
+  readonly #jobs: Limits;
+  readonly #measure: typeof measureLoad;
+  readonly #waiting: { readonly task: Pick<Task, 'alone'>; readonly start: () => void }[] = [];
+  readonly #running = new Set<Pick<Task, 'alone'>>();
   readonly #failure = new AbortController();
   #probe = new AbortController();
 
-  /** Runs `jobs.least` tasks at once on any machine, and up to `jobs.most` while the machine has room. */
-  constructor(jobs: Pick<Jobs, 'least' | 'most'>, hasRoom = isPunctual) {
+  constructor(jobs: Limits, measure = measureLoad) {
     this.#jobs = jobs;
-    this.#hasRoom = hasRoom;
+    this.#measure = measure;
   }
 
   /** Aborts when a task fails. */
@@ -61,11 +48,26 @@ export class Scheduler {
     this.signal.throwIfAborted();
   }
 
+  /** A place for a run that was not known beforehand. Such runs take turns with the waiting tasks, and go before a task that runs alone. */
+  readonly admit = async (): Promise<Disposable> => {
+    const task = { alone: false };
+    await new Promise<void>((start) => {
+      this.#waiting.splice(this.#waiting[0]?.task.alone ? 0 : 1, 0, { task, start });
+      this.#startNext();
+    });
+    return {
+      [Symbol.dispose]: () => {
+        this.#running.delete(task);
+        this.#startNext();
+      },
+    };
+  };
+
   async #run(task: Task): Promise<void> {
     const aloneTask = { ...task, alone: true };
     const goOnAlone = (): Promise<void> =>
       new Promise((start) => {
-        this.#waiting.unshift({ task: aloneTask, start });
+        this.#waiting.splice(this.#jobs.most === 1 ? 0 : this.#waiting.length, 0, { task: aloneTask, start });
         this.#running.delete(task);
         this.#startNext();
       });
@@ -76,19 +78,19 @@ export class Scheduler {
     this.#startNext();
   }
 
-  #startNext(hasRoom = false): void {
+  #startNext(load: MachineLoad = 'busy'): void {
     this.#probe.abort();
     const [next] = this.#waiting;
     if (!next || [...this.#running].some(({ alone }) => alone)) return;
-    const { least, most } = next.task.alone ? { least: 1, most: 1 } : this.#jobs;
-    if (this.#running.size < (hasRoom ? most : least)) {
+    const { least, most, whileIdle } = next.task.alone ? { least: 1, most: 1, whileIdle: 1 } : this.#jobs;
+    if (this.#running.size < { busy: least, responsive: most, idle: whileIdle }[load]) {
       this.#waiting.shift();
       this.#running.add(next.task);
       next.start();
       this.#startNext();
-    } else if (this.#running.size < most) {
+    } else if (this.#running.size < whileIdle) {
       this.#probe = new AbortController();
-      this.#hasRoom(this.#probe.signal).then(
+      this.#measure(this.#probe.signal).then(
         (answer) => this.#startNext(answer),
         () => {}, // A later call has replaced this probe.
       );

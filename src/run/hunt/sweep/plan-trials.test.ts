@@ -78,7 +78,7 @@ describe('the trials of a sweep', () => {
 
 describe('the queue of trials', () => {
   const trials = singleFaultsOn('single');
-  const queueOf = (startTime: number) => new TrialQueue(trials, { timeOf: () => 2_000, startTime, jobs: 2, mostJobs: 12 });
+  const queueOf = (startTime: number, some = trials) => new TrialQueue(some, { timeOf: () => 2_000, startTime });
 
   it('deals each trial once, and never mixes leases', () => {
     const queue = queueOf(1_000);
@@ -87,17 +87,18 @@ describe('the queue of trials', () => {
     expect(batches.filter((batch) => new Set(batch.map(({ ttl }) => ttl)).size > 1)).toEqual([]);
   });
 
-  it('makes fewer runs at once of a lock that starts slowly', () => {
-    expect(queueOf(10_000).runsAtOnce).toBeLessThan(queueOf(1_000).runsAtOnce);
+  it('makes longer runs of a lock that starts slowly', () => {
+    const shared = trials.filter(({ isAlone }) => !isAlone);
+    expect(queueOf(10_000, shared).take().length).toBeGreaterThan(queueOf(1_000, shared).take().length);
   });
 
-  it('repeats a failed trial once', () => {
+  it('repeats a failed trial twice', () => {
     const [trial] = trials;
-    const queue = new TrialQueue([], { timeOf: () => 2_000, startTime: 1_000, jobs: 2, mostJobs: 12 });
+    const queue = new TrialQueue([], { timeOf: () => 2_000, startTime: 1_000 });
     const again = () => {
       queue.giveBack([], trial);
       return queue.take();
     };
-    expect([again(), again()]).toEqual([[trial], []]);
+    expect([again(), again(), again()]).toEqual([[trial], [trial], []]);
   });
 });

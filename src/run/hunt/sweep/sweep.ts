@@ -12,10 +12,10 @@ import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import { Repeats } from '../repeats.ts';
 import type { HuntTally, SweepTally } from '../tally.ts';
-import { onWorkers } from '../workers.ts';
 import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
+import { type Admit, runBatches } from './run-batches.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { hitsServers, learningTrials, phasesOn, storyOfTrials } from './trial-story.ts';
 
@@ -28,10 +28,9 @@ export interface SweepProgress {
   readonly timeLeft: Millis;
 }
 
-export interface SweepOptions extends HuntOptions {
+export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly stages: readonly SweepStage[];
-  /** The most runs at once. A trial mostly waits. */
-  readonly mostJobs: number;
+  readonly admit: Admit;
   readonly clock: Clock;
   readonly onProgress: (progress: SweepProgress) => void;
   readonly onFind: (find: Find) => Promise<void>;
@@ -73,7 +72,8 @@ export class Sweep {
   }
 
   async #learn(): Promise<LearnedLock | undefined> {
-    const { profile, doing, runner } = this.#options;
+    const { profile, doing, runner, admit } = this.#options;
+    using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
     const result = await this.#run(trials);
@@ -88,39 +88,41 @@ export class Sweep {
   }
 
   async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
-    const { jobs, mostJobs, signal, clock, runner, onProgress } = this.#options;
+    const { admit, signal, clock, onProgress } = this.#options;
     const open = trials.filter((trial) => !this.#isDone(trial));
-    const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime, jobs, mostJobs });
+    const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime });
     const began = clock.now();
-    const onStep = (step?: string): void => {
-      if (step !== undefined) queue.begin(step);
-      onProgress({ stage, begun: trials.length - queue.unbegun, trials: trials.length, timeLeft: queue.timeLeft });
-    };
-    onStep();
-    let workers = queue.runsAtOnce;
-    const retire = (): false => {
-      workers -= 1;
-      return false;
-    };
-    await onWorkers(workers, signal, async () => {
-      const batch = queue.take();
-      const result = batch.length > 0 ? await this.#run(batch, { onStep }) : undefined;
-      if (!result) return retire();
-      const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
-      queue.giveBack(unreached, failed);
-      if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
-      const undecided = new Set<PlannedTrial | undefined>();
-      // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
-      // A broken duty has its proof all the same: no timeout excuses a hang.
-      const credible = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
-      for (const suspicion of credible) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
-      const tried = judged.filter((trial) => !undecided.has(trial));
-      this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
-      this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
-      runner.discard(result);
-      return isWarm || workers === 1 || retire();
-    });
+    const run = (batch: readonly PlannedTrial[], runsAtOnce: () => number) =>
+      this.#try(stage, batch, queue, (step) => {
+        queue.begin(step);
+        onProgress({ stage, begun: trials.length - queue.unbegun, trials: trials.length, timeLeft: queue.timeLeft(runsAtOnce()) });
+      });
+    await runBatches(queue, { admit, signal, run });
     this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
+  }
+
+  async #try(
+    stage: SweepStage,
+    batch: readonly PlannedTrial[],
+    queue: TrialQueue,
+    onStep: (step: string) => void,
+  ): Promise<'done' | 'overloaded'> {
+    const { signal, runner } = this.#options;
+    const result = await this.#run(batch, { onStep });
+    if (!result) return 'done';
+    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
+    queue.giveBack(unreached, failed);
+    if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
+    const undecided = new Set<PlannedTrial | undefined>();
+    // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
+    // A broken duty has its proof all the same: no timeout excuses a hang.
+    const credible = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
+    for (const suspicion of credible) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
+    const tried = judged.filter((trial) => !undecided.has(trial));
+    this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
+    this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
+    runner.discard(result);
+    return isWarm ? 'done' : 'overloaded';
   }
 
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */

@@ -6,33 +6,30 @@ interface QueueOptions {
   readonly timeOf: (trial: PlannedTrial) => Millis;
   /** How long a run takes to start. */
   readonly startTime: Millis;
-  /** The least and the most runs at once. */
-  readonly jobs: number;
-  readonly mostJobs: number;
 }
 
-/** A run is judged at its end, so a longer one would delay its finds. */
-const LONGEST_BATCH: Millis = 25_000;
-/** If starting is slow, a batch may last this many start times. */
-const STARTS_EACH_BATCH = 8;
+/** The first trials have the faults that find most bugs. A run is judged at its end, so the first runs are short. */
+const EARLY_BATCHES = 3;
+/** A batch lasts at least this many start times. */
+const SHORTEST_BATCH = 5;
+/** How often a trial is run until it has an answer. */
+const TRIES = 3;
 
 export class TrialQueue {
-  readonly runsAtOnce: number;
   readonly #options: QueueOptions;
-  readonly #batchTime: Millis;
   #waiting: PlannedTrial[];
   readonly #unbegun: Map<string, PlannedTrial>;
-  readonly #repeated = new Set<PlannedTrial>();
+  readonly #failures = new Map<PlannedTrial, number>();
+  #batches = 0;
 
   constructor(trials: readonly PlannedTrial[], options: QueueOptions) {
-    const { startTime, jobs, mostJobs } = options;
     this.#options = options;
     this.#waiting = [...trials];
     this.#unbegun = new Map(trials.map((trial) => [trial.name, trial]));
-    const work = this.#timeOf(trials);
-    // n runs take n × startTime + work / n, which is least at the square root.
-    this.runsAtOnce = Math.min(mostJobs, Math.max(jobs, Math.round(Math.sqrt(work / startTime))));
-    this.#batchTime = Math.min(work / this.runsAtOnce, Math.max(LONGEST_BATCH, STARTS_EACH_BATCH * startTime));
+  }
+
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
   }
 
   /** The next trials that can share a run. Empty if none is left. */
@@ -40,20 +37,22 @@ export class TrialQueue {
     const [first, ...rest] = this.#waiting;
     if (!first) return [];
     const batch = [first];
-    for (const trial of first.isAlone ? [] : rest) {
-      if (this.#timeOf(batch) >= this.#batchTime) break;
+    const batchTime = first.isAlone ? 0 : this.#nextBatchTime();
+    for (const trial of rest) {
+      if (this.#timeOf(batch) >= batchTime) break;
       if (!trial.isAlone && trial.ttl === first.ttl) batch.push(trial);
     }
     this.#waiting = rest.filter((trial) => !batch.includes(trial));
     return batch;
   }
 
-  /** A trial whose run has failed gets one more. */
+  /** `failed`: the trial in which the run ended without an answer. */
   giveBack(unreached: readonly PlannedTrial[], failed: PlannedTrial | undefined): void {
     this.#waiting.unshift(...unreached);
-    if (!failed || this.#repeated.has(failed)) return;
-    this.#repeated.add(failed);
-    this.#waiting.push(failed);
+    if (!failed) return;
+    const failures = (this.#failures.get(failed) ?? 0) + 1;
+    this.#failures.set(failed, failures);
+    if (failures < TRIES) this.#waiting.push(failed);
   }
 
   begin(name: string): void {
@@ -64,9 +63,19 @@ export class TrialQueue {
     return this.#unbegun.size;
   }
 
-  get timeLeft(): Millis {
-    const work = this.#timeOf([...this.#unbegun.values()]);
-    return work / this.runsAtOnce + (this.#timeOf(this.#waiting) / (this.#batchTime || 1) + 1) * this.#options.startTime;
+  timeLeft(runsAtOnce: number): Millis {
+    return this.#timeOf([...this.#unbegun.values()]) / Math.max(1, runsAtOnce) + this.#options.startTime;
+  }
+
+  /**
+   * Runs start one after the other, and should end together. If one starts every s, and all end after T, they do T² / 2s of work.
+   * So with 200 s of trials and starts of 1 s, the batches last 20 s, 19 s, 18 s and so on.
+   */
+  #nextBatchTime(): Millis {
+    const { startTime } = this.#options;
+    this.#batches += 1;
+    const untilEnd = this.#batches <= EARLY_BATCHES ? 0 : Math.sqrt(2 * startTime * this.#timeOf(this.#waiting));
+    return Math.max(SHORTEST_BATCH * startTime, untilEnd);
   }
 
   #timeOf(trials: readonly PlannedTrial[]): Millis {

@@ -1,0 +1,42 @@
+/** Measures whether this machine has room for another run. */
+import { cpus, freemem } from 'node:os';
+import { pause } from '../../model/deadline.ts';
+import { clockFrom, type Millis, millis } from '../../model/time.ts';
+
+/**
+ * - `busy`: this process has to wait for a processor.
+ * - `responsive`: its timers fire on time.
+ * - `idle`: the machine also has processor time and memory to spare.
+ */
+export type MachineLoad = 'busy' | 'responsive' | 'idle';
+
+/** Together, the timers last long enough to show the load of the latest run. */
+const TIMERS = 20;
+const TIMER: Millis = 20;
+/** On an idle machine a timer is late by less than a millisecond. */
+const TOLERATED_DELAY: Millis = 2;
+const LEAST_IDLE_SHARE = 0.25;
+/** Enough for the runs that are still starting, even with JVMs. */
+const SPARE_MEMORY = 3 * 2 ** 30;
+
+const processorTimes = (): { idle: number; all: number } =>
+  cpus().reduce(
+    (sum, { times: { idle, user, nice, sys, irq } }) => ({ idle: sum.idle + idle, all: sum.all + idle + user + nice + sys + irq }),
+    {
+      idle: 0,
+      all: 0,
+    },
+  );
+
+/** Node 20.12 lacks `availableMemory`, which heeds a container's limit. */
+const availableMemory = (): number => process.availableMemory?.() ?? freemem();
+
+/** @throws the signal's reason */
+export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => {
+  const { now } = clockFrom('0');
+  const [before, began] = [processorTimes(), now()];
+  for (let timer = 0; timer < TIMERS; timer += 1) await pause(TIMER, signal);
+  if (millis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
+  const { idle, all } = processorTimes();
+  return idle - before.idle > LEAST_IDLE_SHARE * (all - before.all) && availableMemory() > SPARE_MEMORY ? 'idle' : 'responsive';
+};
