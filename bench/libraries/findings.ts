@@ -12,7 +12,7 @@ export const SCENARIO_FOR: Readonly<Record<PrecautionName, string>> = {
 };
 
 export interface ExaminedFind extends Find {
-  /** Of `docs/bugs-found.md`. */
+  /** Of `docs/libraries.md`. */
   readonly section: string;
 }
 

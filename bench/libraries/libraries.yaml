@@ -1,5 +1,5 @@
 # The libraries of docs/libraries.md. A row without a `setting` uses the library as its README first shows it.
-# List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/bugs-found.md.
+# List a find under `examined` only after reading this version's source and documentation, and give it a section in docs/libraries.md.
 - name: redis-py
   title: redis-py
   language: Python
@@ -125,7 +125,7 @@
   version: "1.1.2"
   worker: { sources: [etcd3.mjs], package: etcd3, with: { "@grpc/grpc-js": "1.14.7" } }
   usage: "`client.lock(name).do(…)`"
-  note: Its election has [a bug](bugs-found.md#etcd3-a-candidate-waits-for-its-own-key) that depends on a race, which a hunt can miss.
+  note: Its election has [a bug](#etcd3-a-candidate-waits-for-its-own-key) that depends on a race, which a hunt can miss.
   rows:
     - { on: etcd-single }
     - on: etcd-single
@@ -255,7 +255,7 @@
     sources: [ShedLockWorker.java]
     package: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"
     with: { "org.postgresql:postgresql": "42.7.8", "org.slf4j:slf4j-simple": "2.0.17" }
-  usage: "`JdbcTemplateLockProvider` with `usingDbTime()`, and `withLockedByValue()` to [give each contender its own name](bugs-found.md#shedlock-contenders-on-one-host-share-a-name)"
+  usage: "`JdbcTemplateLockProvider` with `usingDbTime()`, and `withLockedByValue()` to [give each contender its own name](#shedlock-contenders-on-one-host-share-a-name)"
   note: Its `KeepAliveLockProvider` renews only leases of 30 s or more, and was not run.
   rows:
     - { on: postgresql-single }

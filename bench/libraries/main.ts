@@ -7,7 +7,7 @@ import { show } from '../harness/product.ts';
 import type { Result } from '../harness/results.ts';
 import { findingsOf, keptFile, subjectOf } from './findings.ts';
 import { type Row, readRows } from './libraries.ts';
-import { renderPage } from './page.ts';
+import { withResults } from './page.ts';
 
 interface Flags extends SharedFlags {
   readonly scenarios?: string;
@@ -53,7 +53,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   if (findings.every(({ results }) => results.length === 0)) throw new Error('no results are stored, so no page was written');
   for (const { row, unexamined } of findings)
     for (const { cause } of unexamined) console.log(`${row.name}: ${cause} stays off the page until libraries.yaml lists it as examined`);
-  writeFileSync(benchmark.page, renderPage(findings));
+  writeFileSync(benchmark.page, withResults(readFileSync(new URL('../../docs/libraries.md', import.meta.url), 'utf8'), findings));
   console.log(`wrote ${benchmark.page}`);
 };
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Result } from '../harness/results.ts';
 import { findingsOf } from './findings.ts';
 import { type Row, readRows } from './libraries.ts';
-import { renderPage } from './page.ts';
+import { renderPage, withResults } from './page.ts';
 
 const rows = readRows();
 
@@ -26,8 +26,14 @@ it('lists an examined find under bugs only if it is one', () => {
   expect(pageWith(cause, { [cause]: { is: 'limit', section: 'a' } })).toContain('| none found |');
 });
 
-it('has a section in bugs-found.md for each examined find', () => {
-  const page = readFileSync(new URL('../../docs/bugs-found.md', import.meta.url), 'utf8');
+it('replaces the results, and keeps the sections below them', () => {
+  const sections = '<!-- end of results -->\n\n## Bugs found\n';
+  expect(withResults(`old results\n\n${sections}`, [])).toBe(`${renderPage([])}\n${sections}`);
+  expect(() => withResults('## Bugs found', [])).toThrow('lacks the line');
+});
+
+it('has a section in libraries.md for each examined find', () => {
+  const page = readFileSync(new URL('../../docs/libraries.md', import.meta.url), 'utf8');
   const anchors = [...page.matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
     title
       .toLowerCase()

@@ -1,4 +1,4 @@
-/** Renders `docs/libraries.md`. Every statement about a library comes from a stored result, and every bug was also examined. */
+/** Renders the results in `docs/libraries.md`. Every statement about a library comes from a stored result, and every bug was also examined. */
 import { BREACHES, type BreachName, PRECAUTIONS, type PrecautionName } from '../../src/model/failures.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { plural } from '../../src/model/phrases.ts';
@@ -17,7 +17,7 @@ const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 
 const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.
-The page names a bug only after it was traced to the library's source. [Bugs found](bugs-found.md) has the evidence for each.`;
+The page names a bug only after it was traced to the library's source. [Bugs found](#bugs-found) has the evidence for each.`;
 
 const LEGEND = `A *bug* is a [broken duty](verdicts.md#bugs-precautions-and-limits). No duty is judged on PostgreSQL or Kubernetes. A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
 *Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;
@@ -25,7 +25,7 @@ const LEGEND = `A *bug* is a [broken duty](verdicts.md#bugs-precautions-and-limi
 const EACH_LIBRARY = `Run the commands in a clone, after \`npm install\`.
 *Not decided* says nothing about the library. Such a run was inconclusive, or it failed for a reason that is not proved or not examined. The machine was busy, which alone can cause that.`;
 
-const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes this page. A new find appears once its row in \`bench/libraries/libraries.yaml\` lists it under \`examined\`. The command has the [needs and options](real-bugs.md#run-it) of the other benchmark.
+const REPEAT = `\`npm run bench:libraries\` builds the workers, runs the scorecard and a hunt on each, and writes the results above. A new find appears once its row in \`bench/libraries/libraries.yaml\` lists it under \`examined\`. The command has the [needs and options](real-bugs.md#run-it) of the other benchmark.
 To compare your own candidates in one table: \`run --lock ./a.mjs,./b.mjs\`.`;
 
 const titleOf = ({ library }: Row): string => `${library.title} ${library.version}`;
@@ -109,7 +109,7 @@ const pythonOnSentinel = (all: readonly Findings[]): string[] => {
   ];
 };
 
-const linked = (text: string, { section }: ExaminedFind): string => `[${text}](bugs-found.md#${section})`;
+const linked = (text: string, { section }: ExaminedFind): string => `[${text}](#${section})`;
 
 const rowInWords = (findings: Findings): string => {
   const { row, bugs, statedLimits, lacks, limits, undecided } = findings;
@@ -131,6 +131,15 @@ const libraryInWords = (rows: readonly [Findings, ...Findings[]]): string[] => {
   const [{ row }] = rows;
   const { usage, note } = row.library;
   return [`### ${titleOf(row)}`, `The worker uses ${usage}.${note ? ` ${note}` : ''}`, rows.map(rowInWords).join('\n')];
+};
+
+const END_OF_RESULTS = '<!-- end of results -->';
+
+/** Replaces the generated part of the page, and keeps the sections below it. */
+export const withResults = (page: string, findings: readonly Findings[]): string => {
+  const end = page.indexOf(END_OF_RESULTS);
+  if (end < 0) throw new Error(`docs/libraries.md lacks the line ${END_OF_RESULTS}`);
+  return `${renderPage(findings)}\n${page.slice(end)}`;
 };
 
 export const renderPage = (findings: readonly Findings[]): string => {

@@ -59,7 +59,7 @@ beforeAll(async () => {
     writeFileSync(place(log), [...lines, ...others, ...jobs].join('\n'));
     writeFileSync(place(log.replace(/^billing|^shipping/, log === 'billing.log' ? 'scheduler-1' : 'scheduler-2')), lines.join('\n'));
   }
-  const scenarios = examplesIn('docs/write-a-scenario.md', 'yaml');
+  const scenarios = examplesIn('docs/scenario-file.md', 'yaml');
   const [scenario = ''] = scenarios;
   writeFileSync(place('worker'), '', { mode: 0o755 });
   cpSync(join(ROOT, 'starters/kubernetes/woken-leader.yaml'), place('woken-leader.yaml'));

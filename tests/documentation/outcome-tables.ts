@@ -49,4 +49,4 @@ const filledIn = (table: string): string => {
 
 export const withOutcomes = (page: string): string => page.replaceAll(TABLE, filledIn);
 
-export const PAGES_WITH_OUTCOMES = ['README.md', 'docs/locks.md'] as const;
+export const PAGES_WITH_OUTCOMES = ['README.md', 'docs/which-lock.md'] as const;

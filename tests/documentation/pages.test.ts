@@ -10,7 +10,7 @@ import { REPORTS } from '../../src/report/catalogue.ts';
 import { FAULTS } from '../../src/run/faults/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';
 import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenario.ts';
-import { examplesIn, PAGES, productFiles } from './pages.fixture.ts';
+import { examplesIn, PAGES } from './pages.fixture.ts';
 
 it.each([
   ['docs/scenario-file.md', FAULTS.map(({ kind }) => kind)],
@@ -32,31 +32,21 @@ it('docs/verdicts.md has a row for each breach, and names it beside its check', 
   expect(BREACH_NAMES.filter((name) => !isDocumented(name))).toEqual([]);
 });
 
-it('scenarios in docs/write-a-scenario.md can be run, and the first has ten lines at most', () => {
-  const [first = '', ...others] = examplesIn('docs/write-a-scenario.md', 'yaml').filter((example) => example.includes('stories:'));
+it('scenarios in docs/scenario-file.md can be run, and the first has ten lines at most', () => {
+  const [first = '', ...others] = examplesIn('docs/scenario-file.md', 'yaml').filter((example) => example.includes('stories:'));
   for (const example of [first, ...others]) expect(mistakesIn(parse(example))).toEqual([]);
-  expect(others).toHaveLength(3);
+  expect(others).toHaveLength(2);
   expect(first.trimEnd().split('\n').length).toBeLessThanOrEqual(10);
 });
 
-it('docs/write-a-scenario.md shows mistakes as the command does', async () => {
-  const [first = ''] = examplesIn('docs/write-a-scenario.md', 'yaml');
+it('docs/scenario-file.md shows mistakes as the command does', async () => {
+  const [first = ''] = examplesIn('docs/scenario-file.md', 'yaml');
   const path = join(mkdtempSync(join(tmpdir(), 'rlc-test-')), 'mine.yaml');
   writeFileSync(path, first.replace('kind: kill', 'kind: kil').replace('holds', 'hold'));
   const error: unknown = await loadScenarios(path).catch((thrown: unknown) => thrown);
   rmSync(dirname(path), { recursive: true });
   const shown = error instanceof UsageError ? error.choices.map((line) => line.replace(path, './mine.yaml')) : [];
-  const quoted = PAGES.find((page) => page.path === 'docs/write-a-scenario.md')?.text.match(/^ {2}\.\/mine\.yaml:.*/gm) ?? [];
+  const quoted = PAGES.find((page) => page.path === 'docs/scenario-file.md')?.text.match(/^ {2}\.\/mine\.yaml:.*/gm) ?? [];
   expect(quoted.map((line) => line.trim())).toEqual(shown);
   expect(shown).toHaveLength(2);
-});
-
-it('docs/inconclusive.md quotes messages as they are', () => {
-  const page = PAGES.find(({ path }) => path === 'docs/inconclusive.md')?.text ?? '';
-  const quoted = [...page.matchAll(/^\| `([^`]+)`/gm)].map(([, message = '']) => message);
-  const said = productFiles()
-    .map(({ text }) => text)
-    .join('\n');
-  expect(quoted.length).toBeGreaterThan(5);
-  expect(quoted.filter((message) => !said.includes(message))).toEqual([]);
 });

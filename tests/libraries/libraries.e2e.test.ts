@@ -1,4 +1,4 @@
-/** Popular lock libraries, in situations from their bug reports. `docs/locks.md` describes the results. */
+/** Popular lock libraries, in situations from their bug reports. `docs/libraries.md` describes the results. */
 // @module-tag long
 // @module-tag prepared
 import { existsSync } from 'node:fs';

@@ -77,7 +77,6 @@ it('begins with what is wrong with this lock, and what to change', () => {
      Which lock to use: node_modules/redlock-chaos/docs/which-lock.md
      How to accept known failures, so that the exit code is 0:
      node_modules/redlock-chaos/docs/ci.md
-     What to do where nothing was proved: node_modules/redlock-chaos/docs/inconclusive.md
      The full report of delayed-release:
      npx redlock-chaos check .redlock-chaos/1201-0412-failover-sentinel-7f3a
      All runs on one page: npx redlock-chaos report --open

@@ -142,7 +142,6 @@ const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style
     ...(offersBaseline && (hasNoRemedy || has('precautions') || has('cause-unknown')) && !hasOnlyLimits(groups)
       ? [`How to accept known failures, so that the exit code is 0: ${style.page('ci.md')}`]
       : []),
-    ...(has('unproved') ? [`What to do where nothing was proved: ${style.page('inconclusive.md')}`] : []),
   ];
 };
 

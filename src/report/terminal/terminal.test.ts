@@ -262,7 +262,7 @@ describe('the report', () => {
   it('opens up what is unsure, with doubts and what was expected', () => {
     const text = render(holding(), INCONCLUSIVE);
     expect(text).toContain(' ? coverage          faults that met a live lock  0 of 1\n     kill redis-6 met no live lock. (line 12)');
-    expect(text).toContain(' DOUBTS\n   kill redis-6 met no live lock.\n   What to do: docs/inconclusive.md\n');
+    expect(text).toContain(' DOUBTS\n   kill redis-6 met no live lock.\n');
     expect(text).toContain('Verdict  INCONCLUSIVE  (expected: holds)');
   });
 

@@ -42,7 +42,7 @@ export const renderTerminal = (
       style,
     ),
     mistakeLines(result, style),
-    titled('DOUBTS', paragraphs([...firstDoubts(result.doubts), ...doubtAdvice(result, style)], style), style),
+    titled('DOUBTS', paragraphs(firstDoubts(result.doubts), style), style),
     titled('RUNS', tryLines(result, style, options.cwd), style),
     drawFooter(result, style, history),
   ];
@@ -95,10 +95,6 @@ const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const lines = mistakes.flatMap((mistake) => drawMistake({ ...mistake, advice: [mistake.advice ?? []].flat() }, style));
   return titled(title, lines, style);
 };
-
-/** The page lists each doubt, and what to do about it. */
-const doubtAdvice = ({ verdict, doubts }: RunResult, style: Style): readonly string[] =>
-  verdict === 'inconclusive' && doubts.length > 0 ? [`What to do: ${style.page('inconclusive.md')}`] : [];
 
 const paragraphs = (sentences: readonly string[], style: Style): string[] =>
   sentences.flatMap((sentence) => wrap(style.text(sentence), style.width, '   '));
