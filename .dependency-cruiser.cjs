@@ -9,7 +9,7 @@ const LEVELS = {
   'src/run': [['faults'], ['nemesis'], ['planning'], ['testbed'], ['service'], ['preflight', 'conductor'], ['hunt']],
   'src/judge/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
   'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['scorecard'], ['terminal', 'formats', 'html']],
-  'src/cli': [['server-host'], ['api'], ['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline', 'logs'], ['run', 'watch'], ['hunt'], ['commands']],
+  'src/cli': [['server-host'], ['api'], ['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline', 'logs'], ['run', 'watch'], ['hunt'], ['test'], ['commands']],
 };
 
 /** Each kind of server describes itself in plain data, which every level may read. */

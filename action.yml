@@ -2,11 +2,12 @@ name: redlock-chaos
 description: Tests a distributed lock on real servers, and breaks things while it is used.
 branding: { icon: lock, color: red }
 inputs:
-  run:
+  test:
     description: >-
-      The arguments of `redlock-chaos run`, such as: --on sentinel -- python worker.py.
+      The arguments of `redlock-chaos test`, such as: --on sentinel -- python worker.py.
       Quotes, variables and file patterns work as in a shell. No shell runs the text.
-    required: true
+  run:
+    description: The arguments of `redlock-chaos run`, in place of `test`.
 runs:
   using: composite
   steps:
@@ -24,6 +25,7 @@ runs:
       run: '"$GITHUB_ACTION_PATH/bin/action/run"'
       env:
         REDLOCK_CHAOS_ARGUMENTS: ${{ inputs.run }}
+        REDLOCK_CHAOS_TEST_ARGUMENTS: ${{ inputs.test }}
     # Two calls of a reusable workflow have the same job and index, so the artifact's name has a random part for each job.
     - id: artifact
       if: always()

@@ -19,7 +19,7 @@ export const defineLock = <Grant>(connect: ConnectOwnLock<Grant>): ConnectOwnLoc
 export { InconclusiveError, LockFailedError } from './cli/api/errors.ts';
 export type { ScenarioName } from './cli/api/scenario-name.ts';
 export { type ServerSelector, type StartedServers, type StartServersOptions, startServers } from './cli/api/start-servers.ts';
-export { type LockTest, type LockToTest, type SurvivesOptions, testLock } from './cli/api/test-lock.ts';
+export { type LockTest, type LockToTest, type SurvivesOptions, type TestOptions, testLock } from './cli/api/test-lock.ts';
 export type { Ability, NodeRole, TopologyKind } from './model/topology.ts';
 export type { RunResult } from './model/verdict.ts';
 export type { Report, Reported } from './report/report.ts';

@@ -18,6 +18,7 @@ import { addReportCommand } from './commands/report-command.ts';
 import { addRunCommand, splitProgram } from './commands/run-command.ts';
 import { addSetupCommand } from './commands/setup-command.ts';
 import { addShrinkCommand } from './commands/shrink-command.ts';
+import { addTestCommand } from './commands/test-command.ts';
 import { addUpCommand } from './commands/up-command.ts';
 import { sayError, surviveClosedOutput } from './output/output.ts';
 
@@ -30,6 +31,7 @@ export const main = async (typed: readonly string[], scenarios: readonly Scenari
     .version(packageVersion())
     .exitOverride();
   const run = addRunCommand(program, scenarios, command);
+  addTestCommand(program, run, scenarios, command);
   addCheckCommand(program);
   addReportCommand(program);
   addMergeCommand(program, scenarios);

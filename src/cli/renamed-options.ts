@@ -13,15 +13,15 @@ export const flagOf = (key: string): string =>
   key in RENAMED ? RENAMED[key as keyof typeof RENAMED].flag : `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 class RenamedOption extends Option {
-  readonly #key: string;
+  readonly key: string;
 
   constructor(key: string, flags: string, description?: string) {
     super(flags, description);
-    this.#key = key;
+    this.key = key;
   }
 
   override attributeName(): string {
-    return this.#key;
+    return this.key;
   }
 }
 

@@ -3,6 +3,7 @@ import { effectsOf, type FaultEffects, type FaultSpec } from './fault-kinds.ts';
 import type { Asked, QuestionId } from './question.ts';
 import { faultsOf, hasTrials, isLongWork, longestHold, type Step, type Story } from './scenario.ts';
 import { ARRANGEMENTS, type TopologyKind } from './topology.ts';
+import type { Trial } from './trial.ts';
 
 /** The fault of one step. */
 interface Injection {
@@ -109,4 +110,15 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
     if (found.length > 0) return question && { question, ...(!found.includes('full') && { mild: true }) };
   }
   return undefined;
+};
+
+/** The question that a failure in this trial answers. A trial tolerates overruns, so a pass would answer none. */
+export const askedByTrial = ({ phase, fault, lasts }: Trial): Asked | undefined => {
+  const effects = typeof fault === 'object' ? effectsOf(fault.kind) : undefined;
+  const asks = (question: QuestionId): Asked => ({ question, mild: true });
+  if (typeof fault === 'string') return asks(phase === 'holding' && lasts === 'lease' ? 'holder-cut-off' : 'slow-request');
+  if (effects?.delaysLinks) return asks('slow-request');
+  if (phase === 'waiting') return undefined;
+  if (effects?.killsContender) return asks('holder-dies');
+  return effects?.hitsContender && effects.stallsHolder ? asks('holder-paused') : undefined;
 };

@@ -1,6 +1,7 @@
 /** A report is a function from the runs of one command to a text. */
 import type { Asked } from '../model/question.ts';
 import type { Shard } from '../model/shard.ts';
+import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import type { TerminalOptions } from './text/style.ts';
 
@@ -26,6 +27,8 @@ export interface Runs {
   readonly shard?: Shard;
   /** `--last-failed`: only the failures of an earlier command were run. */
   readonly isRepeat?: true;
+  /** Present if the command was `test`. */
+  readonly test?: TestFacts;
 }
 
 export interface Reported extends Runs {

@@ -24,7 +24,7 @@ const COMMAND = `printf '%s\\0' "$RUNS_ON" "$(node --version)" "$@" >called; exi
 const NPM = `prefix=$(dirname "$0")/..; [ "$3" != --prefix ] || prefix=$4
 mkdir -p "$prefix/bin"; cp "$GITHUB_ACTION_PATH/command" "$prefix/bin/redlock-chaos"`;
 
-const runAction = (input: string, { jobNode = 'v22.20.0', exitCode = 0, uses = 1 } = {}) => {
+const runAction = (input: string, { jobNode = 'v22.20.0', exitCode = 0, test = '', uses = 1 } = {}) => {
   const folder = mkdtempSync(join(tmpdir(), 'action '));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const at = (path: string): string => join(folder, path);
@@ -42,7 +42,7 @@ const runAction = (input: string, { jobNode = 'v22.20.0', exitCode = 0, uses = 1
   for (const file of ['a.yaml', 'b c.yaml']) writeFileSync(at(file), '');
 
   const path = [at('job/bin'), '/usr/bin', '/bin'];
-  const context: Record<string, string> = { 'inputs.run': input };
+  const context: Record<string, string> = { 'inputs.run': input, 'inputs.test': test };
   const filled = (text: string): string => text.replace(/\$\{\{ (.*?) \}\}/g, (_, name: string) => context[name] ?? '');
   const shell = ({ id, run = '', env = {} }: Step) => {
     const files = { GITHUB_OUTPUT: at('output'), GITHUB_PATH: at('path') };
@@ -94,6 +94,11 @@ it.each([
   ['a command on its own line', 'baseline\ntouch ran', ['baseline', 'touch', 'ran']],
 ])('passes on %s', (_, input, words) => {
   expect(runAction(input)).toMatchObject({ status: 0, words: [...OWN_WORDS, ...words], ranText: false });
+});
+
+it('passes the input `test` to that command, unless `run` is given too', () => {
+  expect(runAction('', { test: '--on single' })).toMatchObject({ status: 0, words: ['test', ...OWN_WORDS.slice(1), '--on', 'single'] });
+  expect(runAction('failover', { test: '--on single' })).toMatchObject({ status: 64, words: [] });
 });
 
 it.each(['a; touch ran', 'a && touch ran', '$(touch ran)', '`touch ran`', 'a >ran', `\${A:-$(touch ran)}`, "it's", '"a'])(

@@ -9,7 +9,11 @@ import type { RunResult } from '../../model/verdict.ts';
 export interface LockTestRequest extends ServiceOptions, ContractFlags {
   /** A module's path, or a program with its arguments. */
   readonly lock: string | readonly string[];
-  readonly scenarios: readonly string[];
+  /** Absent: the whole of `test`. */
+  readonly scenarios?: readonly string[];
+  readonly require?: readonly string[];
+  readonly ignore?: readonly string[];
+  readonly for?: Millis;
   readonly on?: TopologyKind;
   readonly ttl?: Millis;
   readonly env?: Readonly<Record<string, string>>;

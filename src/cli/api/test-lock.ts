@@ -2,6 +2,7 @@
 
 import type { ContractFlags } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
+import type { QuestionId } from '../../model/question.ts';
 import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -55,7 +56,23 @@ export interface SurvivesOptions {
   readonly retries?: number;
 }
 
+export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
+  /** The questions that the lock must survive, such as `['long-work', 'holder-dies']`. */
+  readonly require?: readonly QuestionId[];
+  /** Known bugs that do not fail the test, such as `['release:foreign-delete']`. */
+  readonly ignore?: readonly string[];
+  /** The time limit in milliseconds. Default: 10 minutes. */
+  readonly for?: Millis;
+}
+
 export interface LockTest {
+  /**
+   * Does what `redlock-chaos test` does. Resolves to the results if there is nothing to fix.
+   * @throws LockFailedError for a bug, a failure of unknown cause, or a required question that it does not survive: the message is the report
+   * @throws InconclusiveError if there is no full answer
+   * @throws the signal's reason if it was aborted
+   */
+  test(options?: TestOptions): Promise<readonly RunResult[]>;
   /**
    * Runs these scenarios. Resolves to the results if the lock holds in each.
    * @throws LockFailedError if it failed: the message says why, and has the command that repeats the run
@@ -96,6 +113,16 @@ const SURVIVES_OPTIONS: OptionRules<SurvivesOptions> = {
   retries: wholeNumberFrom(0),
 };
 
+const isList = (value: unknown): boolean => Array.isArray(value) && value.every((name) => typeof name === 'string');
+
+const TEST_OPTIONS: OptionRules<TestOptions> = {
+  signal: SIGNAL,
+  retries: wholeNumberFrom(0),
+  require: ["a list of questions, such as ['long-work']", isList],
+  ignore: ["a list of bugs, such as ['release:foreign-delete']", isList],
+  for: wholeNumberFrom(1),
+};
+
 const SEVERAL_SCENARIOS = "Pass several scenarios as a list: survives(['failover', 'pause-holder']).";
 
 const checkScenarios = (scenarios: unknown, options: unknown): void => {
@@ -114,17 +141,25 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
   if (!lock)
     throw new UsageError("testLock: which lock? Name its module, or its command: { command: ['python', 'worker.py'], on: 'sentinel' }");
   return {
+    async test(testOptions = {}, ...extra: readonly never[]) {
+      checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
+      checkOptions('test', testOptions, TEST_OPTIONS);
+      const { signal, ...more } = testOptions;
+      return runsOf(await makeRuns({ lock, ...options, ...more }, signal));
+    },
     async survives(scenarios, survivesOptions = {}, ...extra: readonly never[]) {
       checkScenarios(scenarios, survivesOptions);
       checkNoMore('survives', extra, SEVERAL_SCENARIOS);
       checkOptions('survives', survivesOptions, SURVIVES_OPTIONS);
       const { signal, ...more } = survivesOptions;
-      const request = { lock, scenarios: [scenarios].flat(), ...options, ...more } satisfies LockTestRequest;
-      const { runs, failure } = await makeRuns(request, signal);
-      if (failure) throw new (failure.kind === 'lock failed' ? LockFailedError : InconclusiveError)(failure.message, runs);
-      return runs;
+      return runsOf(await makeRuns({ lock, scenarios: [scenarios].flat(), ...options, ...more }, signal));
     },
   };
+};
+
+const runsOf = ({ runs, failure }: LockTestAnswer): readonly RunResult[] => {
+  if (failure) throw new (failure.kind === 'lock failed' ? LockFailedError : InconclusiveError)(failure.message, runs);
+  return runs;
 };
 
 const makeRuns = async (request: LockTestRequest, signal: AbortSignal | undefined): Promise<LockTestAnswer> => {

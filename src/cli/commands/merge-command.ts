@@ -1,10 +1,11 @@
-/** `redlock-chaos merge`: one report of the parts that `run --shard` or `hunt --shard` has made on several machines. */
+/** `redlock-chaos merge`: one report of the parts that `--shard` has made on several machines. */
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { mergeParts } from '../../report/outcome/merge-parts.ts';
+import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { type BaselineFlags, openBaseline } from '../baseline/known-outcomes.ts';
 import { isHuntPart, mergeHunts } from '../hunt/merge-hunts.ts';
 import { offering, repeated } from '../options.ts';
@@ -35,18 +36,22 @@ export const merge = async (paths: readonly string[], flags: MergeFlags, scenari
     throw new UsageError(found.troubles[0] ?? `${paths.join(', ')}: no part is there`, {
       hint: 'Each machine writes its own: run --shard 1/4 --report json=part-1.json.',
     });
+  if (flags.baseline !== undefined && parts.some(({ test }) => test))
+    throw new UsageError('--baseline is for parts of `run`, and these are of `test`', { hint: 'Give --require or --ignore to each part.' });
   if (flags.baseline !== undefined && !flags.updateBaseline && parts.every(({ shard }) => shard.options['baseline'] === undefined))
     throw new UsageError(`--baseline ${flags.baseline}: the parts were run without it, and are judged already`, {
       hint: 'Give it to each `run`.',
     });
   clearReportFiles(reports);
-  const { runs, skipped, ...merged } = mergeParts(parts);
+  const { runs, skipped, test, ...merged } = mergeParts(parts);
   const troubles = [...found.troubles, ...merged.troubles];
   for (const trouble of troubles) say(trouble);
-  const mergedRuns = { runs, skipped, ...(troubles.length > 0 && { failure: troubles.join(' ') }) };
+  const mergedRuns = { runs, skipped, ...(test && { test }), ...(troubles.length > 0 && { failure: troubles.join(' ') }) };
   const codes = [...baseline.exitCodes(mergedRuns, say), ...unmeasuredLimits(limitsIn(merged.options), runs, say)];
   await writeJobSummary(mergedRuns);
   const unwritten = await writeReports(reports, mergedRuns);
+  const verdict = scorecardOf(mergedRuns).test;
+  if (verdict) return unwritten[0] ?? verdict.exitCode;
   // Violations in a skipped part count too.
   const leftOut = parts.flatMap((part) => part.runs.filter((run) => !runs.includes(run)).map(({ exitCode }) => exitCode));
   if (troubles.length > 0) codes.push(EXIT.infrastructure);
@@ -58,7 +63,9 @@ export const merge = async (paths: readonly string[], flags: MergeFlags, scenari
 export const addMergeCommand = (program: Command, scenarios: readonly Scenario[]): void => {
   program
     .command('merge')
-    .description('Put the parts of `run --shard` or `hunt --shard` together: one report and one exit code, as if it had been one command')
+    .description(
+      'Put the parts of `test`, `run` or `hunt` with --shard together: one report and one exit code, as if it had been one command',
+    )
     .argument('<parts...>', 'what each part wrote with --report json=FILE (of a hunt: --json), or folders with such files')
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated))
     .option('--baseline <file>', 'the baseline that the parts were run with; reports entries that are no longer needed')

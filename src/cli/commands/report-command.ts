@@ -34,9 +34,10 @@ export const addReportCommand = (program: Command): void => {
       if (removed > 0) say(`${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`);
       const runs: RunResult[] = [];
       for (const folder of new Set(folders.map((one) => resolve(one)))) runs.push(await storedRun(folder));
-      const { skipped, isRepeat } = named.length > 0 ? { skipped: [], isRepeat: false } : readLastCommand();
+      const { skipped = [], isRepeat, test, failure } = named.length > 0 ? {} : readLastCommand();
+      const made = { runs, skipped, ...(isRepeat && { isRepeat }), ...(test && { test }), ...(failure !== undefined && { failure }) };
       clearReportFiles(reports);
-      process.exitCode = combineExitCodes(await writeReports(reports, { runs, skipped, ...(isRepeat && { isRepeat }) }, flags));
+      process.exitCode = combineExitCodes(await writeReports(reports, made, flags));
       if (open) await openPage(requests, say);
     });
 };

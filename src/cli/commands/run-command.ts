@@ -15,7 +15,7 @@ import { watchRuns } from '../watch/watch-runs.ts';
 import { addRunOptions } from './run-options.ts';
 
 /** Commands that accept a program after `--`. */
-const WITH_PROGRAM = ['run', 'hunt'];
+const WITH_PROGRAM = ['run', 'test', 'hunt'];
 
 const DESCRIPTION = `Run scenarios against locks on real servers, and report what happened.
 Options may also be set in redlock-chaos.yaml, or under the key redlock-chaos in package.json.

@@ -1,4 +1,4 @@
-/** `redlock-chaos.yaml`, or the key `redlock-chaos` in package.json: options of `run` that need not be typed. */
+/** `redlock-chaos.yaml`, or the key `redlock-chaos` in package.json: options of `run` and `test` that need not be typed. */
 
 import { existsSync } from 'node:fs';
 import type { Option } from 'commander';
@@ -16,6 +16,7 @@ import { isModule } from '../options.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import { readJson } from '../stored-runs/read-document.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
+import { type TestFlags, testOptions } from '../test-options.ts';
 import { logSourcesIn } from './log-sources.ts';
 
 const FILE = 'redlock-chaos.yaml';
@@ -30,6 +31,8 @@ const ONLY_TYPED = ['replay', 'last-failed', 'watch'];
 
 export interface Configuration {
   readonly flags: Partial<RunFlags>;
+  /** The options that only `test` reads. */
+  readonly ofTest?: Partial<TestFlags>;
   /** The program of a custom lock. Empty where there is none. */
   readonly command: readonly string[];
 }
@@ -116,7 +119,8 @@ const commandOf = (value: unknown): readonly string[] => {
 
 /** `options`: those of `run`. @throws UsageError naming the file, the place in it, and what is wrong there */
 export const readConfiguration = (options: readonly Option[], scenarios: readonly Scenario[]): Configuration => {
-  const known = options.filter(({ long }) => long && !ONLY_TYPED.includes(long.slice(2)));
+  const ofTest = testOptions();
+  const known = [...options, ...ofTest].filter(({ long }) => long && !ONLY_TYPED.includes(long.slice(2)));
   let configuration: Configuration = { flags: {}, command: [] };
   const entries = readEntries().filter(({ name }) => name !== SOURCES);
   const hasScenarioFile = entries.some(({ name, value }) => name === 'scenario' && textsOf(name, value).some(isScenarioFile));
@@ -134,7 +138,8 @@ export const readConfiguration = (options: readonly Option[], scenarios: readonl
       checkNames(flag, scenarios);
       // A scenario file may have other names.
       if (!hasScenarioFile) for (const name of flag.skip ?? []) findByName('scenario', name, scenarios);
-      configuration = { ...configuration, flags: { ...configuration.flags, ...flag } };
+      const part = ofTest.includes(option) ? 'ofTest' : 'flags';
+      configuration = { ...configuration, [part]: { ...configuration[part], ...flag } };
     } catch (cause) {
       throw placed(entry, cause);
     }

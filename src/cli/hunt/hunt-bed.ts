@@ -41,6 +41,13 @@ export const addBedOptions = (command: Command): Command => {
 
 export type TimedFlags = RunFlags & { readonly for?: Millis };
 
+/** @throws UsageError */
+export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis => {
+  if (time > LONGEST_TIME)
+    throw new UsageError('--for: a command lasts a week at most', { hint: 'A hunt goes on with --resume after that.' });
+  return time;
+};
+
 export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock'> {
   readonly runner: StoryRunner;
   readonly jobs: number;
@@ -58,8 +65,7 @@ export const onHuntBed = async (
   select: (context: CommandContext) => Selection | Promise<Selection>,
   work: (bed: HuntBed, cell: Cell) => Promise<number>,
 ): Promise<void> => {
-  const { for: time = DEFAULT_TIME, env: environment = {} } = flags;
-  if (time > LONGEST_TIME) throw new UsageError('--for: a hunt lasts a week at most', { hint: 'Go on with --resume after that.' });
+  const [time, environment] = [timeLimitOf(flags), flags.env ?? {}];
   const jobsIn = jobsOf(flags);
   await using context = new CommandContext(flags);
   const { clock, progress, signal, pool } = context;

@@ -1,26 +1,19 @@
 /** `redlock-chaos run`, step by step: chooses the runs, prepares and makes them, and reports. */
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
-import type { Source } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
-import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { waitsForLongLease } from '../../run/planning/lease-time.ts';
-import { newProject } from '../../run/testbed/choose-mode.ts';
-import { startSpareContenders } from '../../run/testbed/contender-process.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
-import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
+import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { outputOf, type RunOutput } from '../output/run-output.ts';
 import { jobsOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.ts';
-import { cellsOf } from '../selection/cells.ts';
-import { onlyRuns } from '../selection/last-failed.ts';
-import { partOf } from '../selection/part-of-cells.ts';
-import { selectReplay } from '../selection/replay.ts';
-import type { Selection } from '../selection/selection.ts';
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
+import { chooseRuns } from './choose-runs.ts';
 import { makeRuns } from './make-runs.ts';
 import { prepareRuns } from './prepare-runs.ts';
 import { CommandContext } from './run-context.ts';
@@ -64,37 +57,11 @@ export const runAll = async (
   process.exitCode = await conclude(baseline, output, context, unfitError);
 };
 
-/** The runs of the command line, or their part for `--shard`. The preflights of custom locks run here. */
-const chooseRuns = async (scenarios: readonly Scenario[], sources: readonly Source[], context: CommandContext): Promise<Selection> => {
-  const { flags, progress, say, signal, record, pool } = context;
-  const preflight = async (source: Source, chosen: readonly Scenario[]) => {
-    using run = progress.ofRun(sourceInWords(source));
-    const loading = { scenarios: chosen, say, signal, doing: run.doing };
-    // Contenders on external servers need another environment than spare ones have.
-    if (flags.infra === 'external') return await loadCustomLock(source, flags, loading);
-    using _ = startSpareContenders(pool, newProject(), spareContendersFor(chosen, flags));
-    return await loadCustomLock(source, flags, { ...loading, pool });
-  };
-  const requested =
-    flags.replay === undefined
-      ? await cellsOf(
-          flags,
-          scenarios,
-          sources.map((source) => (chosen) => preflight(source, chosen)),
-        )
-      : selectReplay(flags.replay, flags);
-  const selection = flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested;
-  record.seed = selection.cells[0]?.seed;
-  record.skip(selection.skipped);
-  if (!flags.shard) return selection;
-  const { cells, shard } = partOf(selection.cells, trialsOf(flags), { ...flags, shard: flags.shard });
-  record.shard = shard;
-  return { ...selection, cells };
+/** `--folders failed`: removes the folders of the runs that passed. */
+export const removeFolders = (runs: readonly RunResult[]): void => {
+  for (const { folder, tries = [] } of runs.filter((run) => testStatusOf(run) === 'passed'))
+    for (const one of [folder, ...tries.map((other) => other.folder)]) rmSync(one, { recursive: true, force: true });
 };
-
-/** Two for the preflight, and two for each of the first runs. */
-const spareContendersFor = (chosen: readonly Scenario[], flags: RunFlags): number =>
-  2 + 2 * Math.min(chosen.length, jobsOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
 /** Writes the reports, and then removes the unwanted run folders. Resolves to the command's exit code. */
 const conclude = async (
@@ -114,9 +81,7 @@ const conclude = async (
   if (failure) codes.push(failure.exitCode);
   const reportExitCodes = await output.finish({ ...commandRuns, ...(failure && { failure: failure.message }) });
   if (unfitError) say(unfitError.sentence);
-  const unwanted = flags.folders === 'failed' ? runs.filter((run) => testStatusOf(run) === 'passed') : [];
-  for (const { folder, tries = [] } of unwanted)
-    for (const one of [folder, ...tries.map((other) => other.folder)]) rmSync(one, { recursive: true, force: true });
+  if (flags.folders === 'failed') removeFolders(runs);
   const exitCode = codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...reportExitCodes]);
   if (!stopped) for (const line of baseline.closingLines(commandRuns, exitCode)) say(line);
   return exitCode;

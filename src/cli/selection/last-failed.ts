@@ -28,7 +28,8 @@ export const repeatFailed = (typed: Partial<RunFlags>, program: readonly string[
     throw new UsageError(`--last-failed runs the scenarios and the lock of the last command`, {
       hint: contradiction === '--' ? 'Leave out the program behind --.' : `Leave out ${contradiction}.`,
     });
-  const { command, options, env, runs } = readLastCommand();
+  const { command, options, env, runs, test } = readLastCommand();
+  if (test) throw new UsageError('--last-failed: the last command was `test`', { hint: 'Repeat one of its runs with --replay FOLDER.' });
   const lastFailed = runs.filter(({ passed }) => !passed).map(({ scenario, lock }) => ({ scenario, lock }));
   if (lastFailed.length === 0) throw new UsageError('nothing to run: all runs of the last command came out as expected');
   const missing = env.find((name) => typed.env?.[name] === undefined);

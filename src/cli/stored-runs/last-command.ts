@@ -6,9 +6,10 @@ import { z } from 'zod';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { RUNS } from '../../model/runs-folder.ts';
+import { testFactsSchema } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
-import type { SkippedRun } from '../../report/report.ts';
+import type { Runs, SkippedRun } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { readJson } from './read-document.ts';
@@ -34,6 +35,9 @@ const schema = z.object({
   skipped: z.array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() })).default([]),
   /** The command was `--last-failed`. */
   isRepeat: z.boolean().default(false),
+  test: testFactsSchema.optional(),
+  /** Why `test` could not make all runs. */
+  failure: z.string().optional(),
 });
 
 export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
@@ -54,7 +58,7 @@ const repeatable = ({
   ...options
 }: RunFlags): Partial<RunFlags> => options;
 
-interface CommandRecord {
+interface CommandRecord extends Pick<Runs, 'test' | 'failure'> {
   /** The seed of all runs. */
   readonly seed: string | undefined;
   readonly runs: readonly RunResult[];
@@ -63,7 +67,11 @@ interface CommandRecord {
 }
 
 /** A command that made no run changes nothing. If the file cannot be written, `say` gets a warning, and the runs still count. */
-export const writeLastCommand = (command: readonly string[], flags: RunFlags, { seed, runs, skipped = [], say }: CommandRecord): void => {
+export const writeLastCommand = (
+  command: readonly string[],
+  flags: RunFlags,
+  { seed, runs, skipped = [], test, failure, say }: CommandRecord,
+): void => {
   const [first] = runs;
   if (!first) return;
   const folderOf = (run: RunResult): string => basename(run.folder);
@@ -75,6 +83,8 @@ export const writeLastCommand = (command: readonly string[], flags: RunFlags, { 
     env: Object.keys(flags.env ?? {}),
     runs: runs.map((run) => ({ scenario: run.scenario, lock: run.lock, passed: testStatusOf(run) === 'passed', folder: folderOf(run) })),
     skipped,
+    test,
+    failure,
     ...(flags.lastFailed && { isRepeat: true }),
   };
   try {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
 import type { Witness } from '../../model/service.ts';
+import { testFactsSchema } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { OUTCOMES, type Outcome } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
@@ -202,6 +203,13 @@ const shard = z.looseObject({
     .describe('all runs of the command, in its order'),
 });
 
+const testAnswer = z.looseObject({
+  exitCode: count,
+  headline: z.string(),
+  notes: sentences.describe('unmet requirements, what is left, and what the sweep tried'),
+  pin: z.exactOptional(z.string().describe('the option that requires what the lock survives today')),
+});
+
 export const documentSchema: z.ZodType<JsonDocument> = z
   .looseObject({
     schema: z
@@ -216,6 +224,10 @@ export const documentSchema: z.ZodType<JsonDocument> = z
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
     failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
     shard: z.exactOptional(shard.describe('of `run --shard`: which part this is, and what the whole command runs')),
+    test: z.exactOptional(
+      testFactsSchema.extend({ sweep: testFactsSchema.shape.sweep.loose() }).loose().describe('of `test`: what it knows beside its runs'),
+    ),
+    answer: z.exactOptional(testAnswer.describe('of `test`: whether there is something to fix')),
   })
   .meta({ title: 'The JSON document of redlock-chaos' });
 

@@ -34,12 +34,15 @@ const fitting = (lines: readonly string[]): readonly string[] => {
 const command = (level: 'error' | 'notice', { title, lines }: Annotation): string =>
   `::${level} title=${inProperty(escapeText(title))}::${inMessage(fitting(lines.map(escapeText)).join('\n'))}\n`;
 
-export const renderGithub = ({ runs, skipped, failure, display }: Reported): string => {
+export const renderGithub = (reported: Reported): string => {
+  const { skipped, failure, display } = reported;
+  const { groups, test } = scorecardOf(reported);
   const errors: Annotation[] = [
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
+    ...(test?.objections ?? []).map(({ text }) => ({ title: 'redlock-chaos test', lines: [text] })),
     // In the order of the scorecard, so that the lock's own bugs are among the errors that GitHub shows.
-    ...scorecardOf({ runs, skipped })
-      .groups.flatMap((group) => group.runs)
+    ...groups
+      .flatMap((group) => group.runs)
       .filter(({ status }) => status !== 'passed')
       .map(({ result, word, mistakes }) => ({
         title: `${shortTitleOf(result)}: ${word}`,

@@ -9,7 +9,8 @@ import type { Runs } from '../report.ts';
 import { answersOf, type Outcome, partsInWords } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
 import type { GroupName } from '../scorecard/groups.ts';
-import { scorecardOf } from '../scorecard/scorecard.ts';
+import { headlineInWords } from '../scorecard/headline.ts';
+import { type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import { scoredRun } from '../scorecard/scored-run.ts';
 
 /** The version of the schema. It grows when a field is removed or changes its meaning, not when one is added. */
@@ -29,8 +30,7 @@ export interface GroupEntry {
 
 type Groups = Readonly<Record<'bugs' | 'precautions' | 'limits', readonly GroupEntry[]>>;
 
-const groupsOf = (made: Omit<Runs, 'version'>): Groups => {
-  const { groups } = scorecardOf(made);
+const groupsOf = ({ groups }: Scorecard): Groups => {
   const entriesOf = (wanted: GroupName): GroupEntry[] =>
     (groups.find(({ name }) => name === wanted)?.entries ?? []).map(({ mistake, runs: own }) => {
       const runs = mistake?.shownBy ?? own;
@@ -58,10 +58,14 @@ export interface QuestionEntry {
   readonly skipped: readonly string[];
 }
 
-const questionsOf = ({ runs, skipped, failure }: Omit<Runs, 'version'>): QuestionEntry[] =>
+const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] =>
   [...grouped(runs.map(scoredRun), ({ result }) => result.lock)].flatMap(([lock, own]) => {
     if (!isCustomLock({ lock })) return [];
-    const { answers } = answersOf({ runs: own, skipped: skipped.filter((run) => run.lock === lock), isIncomplete: failure !== undefined });
+    const { answers } = answersOf({
+      runs: own,
+      skipped: skipped.filter((run) => run.lock === lock),
+      isIncomplete: failure !== undefined || test?.isOutOfTime === true,
+    });
     return answers.map((answer) => ({
       lock,
       id: answer.id,
@@ -74,7 +78,21 @@ const questionsOf = ({ runs, skipped, failure }: Omit<Runs, 'version'>): Questio
     }));
   });
 
+const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
+  test
+    ? {
+        answer: {
+          exitCode: test.exitCode,
+          headline: headlineInWords(headline),
+          notes: scope.questions,
+          ...(test.pin && { pin: test.pin }),
+        },
+      }
+    : {};
+
 export interface JsonDocument extends Runs {
+  /** Of `test`. */
+  readonly answer?: { readonly exitCode: number; readonly headline: string; readonly notes: readonly string[]; readonly pin?: string };
   readonly schema: number;
   readonly totals: Totals;
   /** The failures of custom locks, as on the scorecard. Absent in documents of older versions. */
@@ -90,18 +108,22 @@ const UNSAFE = /(?!\n)[\p{C}\p{Zl}\p{Zp}]/gu;
 
 const escapeUnits = (text: string): string => text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-export const renderJson = ({ version, runs, skipped, failure, shard }: Runs): string => {
+export const renderJson = (made: Runs): string => {
+  const { version, runs, skipped, failure, shard, test } = made;
+  const card = scorecardOf(made);
   const document: JsonDocument = {
     schema: DOCUMENT_VERSION,
     version,
     totals: totalsOf({ runs, skipped }),
     runs,
     skipped,
-    groups: groupsOf({ runs, skipped }),
-    questions: questionsOf({ runs, skipped, ...(failure !== undefined && { failure }) }),
+    groups: groupsOf(card),
+    questions: questionsOf(made),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),
+    ...(test && { test }),
+    ...answerOf(card),
   };
   return `${JSON.stringify(document, null, 2).replace(UNSAFE, escapeUnits)}\n`;
 };

@@ -1,8 +1,11 @@
 /** JUnit XML for GitLab, Jenkins and GitHub's actions: a suite for each scenario, a test for each run. */
+
+import { EXIT } from '../../model/errors.ts';
 import { reasonOf, storyOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
-import { classInWords, type ScoredRun, scoredRun } from '../scorecard/scored-run.ts';
+import { scorecardOf } from '../scorecard/scorecard.ts';
+import { classInWords, type ScoredRun, scoredRunsOf } from '../scorecard/scored-run.ts';
 import { escapeText } from '../text/escape.ts';
 
 type TestOutcome = 'failure' | 'error' | 'skipped';
@@ -31,8 +34,18 @@ const testOf = ({ result: run, status, word, mistakes }: ScoredRun, cwd: string)
   lines: [...storyOf(run, cwd), ...classInWords(run, mistakes)],
 });
 
-const testsOf = ({ runs, skipped, failure, display }: Reported): TestCase[] => [
-  ...runs.map(scoredRun).map((run) => testOf(run, display.cwd)),
+const objectionsIn = (reported: Reported): TestCase[] =>
+  (scorecardOf(reported).test?.objections ?? []).map(({ title, text, exitCode }) => ({
+    suite: 'redlock-chaos',
+    name: title,
+    seconds: 0,
+    outcome: exitCode === EXIT.inconclusive ? 'error' : 'failure',
+    message: text,
+    lines: [text],
+  }));
+
+const testsOf = ({ skipped, failure, display, ...made }: Reported): TestCase[] => [
+  ...scoredRunsOf(made).map((run) => testOf(run, display.cwd)),
   ...skipped.map(
     ({ scenario, lock, reason }): TestCase => ({
       suite: scenario,
@@ -63,7 +76,7 @@ const resultElement = ({ outcome, message, lines }: TestCase): string => {
 };
 
 export const renderJunit = (reported: Reported): string => {
-  const tests = testsOf(reported);
+  const tests = [...testsOf(reported), ...objectionsIn(reported)];
   // GitLab merges tests with the same name.
   const uses = new Map<string, number>();
   const nameOf = ({ name }: TestCase): string => {

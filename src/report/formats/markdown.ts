@@ -10,6 +10,7 @@ import { type Entry, type SharedMistake, scenariosOf } from '../scorecard/entrie
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
 import { cutTo } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 
@@ -35,7 +36,8 @@ const signOf = (run: ScoredRun): string => {
 };
 
 /** A cross or a warning stands above every job that fails. */
-const headlineSign = ({ headline, groups, failure }: Scorecard): string => {
+const headlineSign = ({ headline, groups, failure, test }: Scorecard): string => {
+  if (test) return { red: SIGNS.failed, yellow: SIGNS.error, green: SIGNS.passed }[headline.colour];
   const failed = groups.flatMap(({ runs }) => runs).filter(({ status }) => status !== 'passed');
   if (groups.length === 0 || failure !== undefined || !failed.every(isNoBug)) return SIGNS.failed;
   if (failed.length > 0) return SIGNS.error;
@@ -129,9 +131,10 @@ export const renderMarkdown = (reported: Reported): string => {
     ...(failure === undefined ? [] : [block([`Not all runs could be made: ${failure}`])]),
     ...(lock?.isCustom ? [`Your lock: ${code(lock.shortName)} on ${prose(servers)}.`] : []),
     ...scope.witness,
-    ...scope.questions,
+    ...scope.questions.map(prose),
     ...groups.filter(({ needsAction }) => needsAction).flatMap(groupBlocks),
     ...(card.table.length > 0 ? ['### Questions', ...table(['what if', 'answer'], card.table.map(answerRow))] : []),
+    ...(card.test?.pin ? [PIN_IN_WORDS, block([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > ROWS ? [`${runs.length - ROWS} more runs are not in the tables.`] : []),
     ...(failed.length > STORIES ? [`${failed.length - STORIES} more runs were not as expected. Their stories are not shown here.`] : []),

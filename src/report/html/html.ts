@@ -9,7 +9,7 @@ import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, nameOn, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
-import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { hasFailed, type ScoredRun } from '../scorecard/scored-run.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
 import { headerOf, questionsOf, ratesOf, skippedOf } from './overview.ts';
@@ -26,7 +26,7 @@ const adviceOf = ({ meaning, advice }: Group): string => {
 
 /** The sign has the colour of the group, as in the bar above: only a bug or an unexplained failure is a red cross. A harmless run is green throughout. */
 const summaryOf = (card: Scorecard, group: Group, { result, status, word, colour, why }: ScoredRun): string =>
-  `<summary class="row">${icon(status === 'failed' && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${word}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
+  `<summary class="row">${icon((status === 'failed' || hasFailed(result)) && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${word}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
 
 async function* groupOf(card: Scorecard, group: Group, reported: Reported): AsyncGenerator<string> {
   const { name, title, entries, runs } = group;

@@ -7,6 +7,7 @@ import { rateInWords } from '../outcome/violation-rate.ts';
 import type { Part } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
+import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
 import { icon } from './icons.ts';
 import { html, prose } from './text.ts';
 
@@ -58,6 +59,7 @@ export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunR
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     only ? remarkOn(only) : '',
     ...[...scope.witness, ...scope.questions].map((text) => `<p class="remark">${html(text)}</p>\n`),
+    card.test?.pin ? `<p class="remark">${PIN_IN_WORDS} <code>${html(card.test.pin)}</code></p>\n` : '',
     runs.length === 0 ? '' : `<p class="about">${runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS}</p>\n`,
     failure === undefined ? '' : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
     only ? '' : countsOf(card),

@@ -3,6 +3,7 @@ import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Shard, SharedRun } from '../../model/shard.ts';
+import { SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';
 
@@ -13,7 +14,7 @@ export interface Part extends Runs {
   readonly file: string;
 }
 
-export interface MergedRuns extends Pick<Runs, 'runs' | 'skipped'>, Pick<Shard, 'options'> {
+export interface MergedRuns extends Pick<Runs, 'runs' | 'skipped' | 'test'>, Pick<Shard, 'options'> {
   /** Why the merged report is incomplete, one sentence for each problem. */
   readonly troubles: readonly string[];
 }
@@ -22,12 +23,22 @@ const keyOf = ({ scenario, lock, trial }: Pick<SharedRun, 'scenario' | 'lock' | 
   JSON.stringify([scenario, lock, trial]);
 
 /** Equal for all parts of one command. */
-const commandKey = ({ version, shard: { total, options, runs } }: Part): string =>
-  JSON.stringify([version, total, Object.entries(options).sort(), runs.map((run) => [keyOf(run), run.shard])]);
+const commandKey = ({ version, test, shard: { total, options, runs } }: Part): string =>
+  JSON.stringify([
+    version,
+    test?.required,
+    test?.ignored,
+    total,
+    Object.entries(options).sort(),
+    runs.map((run) => [keyOf(run), run.shard]),
+  ]);
 
 /** Why a part belongs to another command: the first difference. */
 const difference = (part: Part, other: Part): string => {
   if (part.version !== other.version) return `it is of version ${part.version}, and the others are of ${other.version}`;
+  if (!part.test !== !other.test) return 'parts of `run` and of `test` do not go together';
+  const rulesOf = ({ test }: Part): string => JSON.stringify([test?.required, test?.ignored]);
+  if (rulesOf(part) !== rulesOf(other)) return 'its --require or --ignore differs from that of the others';
   const [shard, otherShard] = [part.shard, other.shard];
   if (shard.total !== otherShard.total) return `it is one of ${shard.total} parts, and the others are of ${otherShard.total}`;
   const option = Object.keys({ ...shard.options, ...otherShard.options }).find((name) => shard.options[name] !== otherShard.options[name]);
@@ -69,6 +80,21 @@ const missingRunsInWords = (shard: number, { total }: Shard, part: Part | undefi
   return without === '' ? [] : [`${part.file}, ${which}: not all of its runs are there.${without}`];
 };
 
+const joinTests = (one: TestFacts, other: TestFacts): TestFacts => ({
+  ...one,
+  occasional: [...one.occasional, ...other.occasional],
+  unfinished: [...one.unfinished, ...other.unfinished],
+  isOutOfTime: one.isOutOfTime || other.isOutOfTime,
+  sweep: {
+    ...one.sweep,
+    ...other.sweep,
+    // A part whose sweep did not begin has no requests, and its share is missing.
+    requests: Math.min(one.sweep.requests, other.sweep.requests),
+    trials: one.sweep.trials + other.sweep.trials,
+    tried: one.sweep.tried + other.sweep.tried,
+  },
+});
+
 /** The runs are in the order of the command, as if one machine had made them all. */
 export const mergeParts = (parts: readonly Part[]): MergedRuns => {
   const { partsOfCommand, troubles } = partsOfOneCommand(parts);
@@ -93,16 +119,24 @@ export const mergeParts = (parts: readonly Part[]): MergedRuns => {
     ).values(),
   ];
   /** There is a reason why the part did not make this run. */
-  const isExplained = (run: SharedRun, { runs: partRuns, skipped }: Part): boolean => {
+  const isExplained = (run: SharedRun, { runs: partRuns, skipped, test }: Part): boolean => {
     const isSame = ({ scenario, lock }: Pick<SharedRun, 'scenario' | 'lock'>): boolean => scenario === run.scenario && lock === run.lock;
     // `--until-violation` ends the trials.
     const hasEnded = whole.options['untilViolation'] !== undefined && partRuns.some((made) => isSame(made) && made.verdict === 'violated');
-    return hasEnded || skipped.some(isSame);
+    return hasEnded || skipped.some(isSame) || test?.unfinished.includes(run.scenario) === true;
   };
   const missing = Array.from({ length: whole.total }, (_, at) => at + 1).flatMap((shard) => {
     const part = partsOfCommand.find(({ shard: { index } }) => index === shard);
     const unexplained = absent.filter((run) => run.shard === shard && !(part && isExplained(run, part)));
     return missingRunsInWords(shard, whole, part, unexplained);
   });
-  return { runs, skipped: skipped.flatMap(([first]) => first ?? []), options: whole.options, troubles: [...troubles, ...missing] };
+  const [first, ...others] = partsOfCommand.flatMap(({ test }) => test ?? []);
+  const finds = first ? partsOfCommand.flatMap((part) => part.runs.filter(({ scenario }) => scenario.startsWith(SWEEP_PREFIX))) : [];
+  return {
+    runs: [...runs, ...finds],
+    ...(first && { test: others.reduce(joinTests, first) }),
+    skipped: skipped.flatMap(([first]) => first ?? []),
+    options: whole.options,
+    troubles: [...troubles, ...missing],
+  };
 };

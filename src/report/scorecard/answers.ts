@@ -6,6 +6,7 @@ import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../mode
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
 import { serversInWords } from '../outcome/limits.ts';
 import { findingOf } from '../outcome/open-finding.ts';
+import { testStatusOf } from '../outcome/test-status.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
@@ -15,7 +16,7 @@ import { FAILURE_CLASSES, type FailureClass, type ScoredRun } from './scored-run
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-const LABELS: Readonly<Record<Outcome, string>> = {
+export const LABELS: Readonly<Record<Outcome, string>> = {
   bug: 'bug',
   'cause-unknown': 'cause unknown',
   'too-slow': 'too slow',
@@ -42,6 +43,8 @@ export interface Answer extends QuestionRuns {
   readonly outcome: Outcome;
   /** Every failure was accepted or expected. */
   readonly isAccepted: boolean;
+  /** It was not tested, because these servers have none that could take over. */
+  readonly doesNotApply?: true;
   readonly colour: Colour | 'grey';
   /** The outcome in words. */
   readonly label: string;
@@ -76,8 +79,8 @@ const isUnproved = (run: ScoredRun): boolean => run.failureClass === undefined &
 /** A lock that grants nothing has not survived, even if no lock could do better. */
 const provesSurvival = (run: ScoredRun): boolean => hasPassed(run) && run.result.verdict !== 'unavailable' && !askedIn(run)?.mild;
 
-const labelOf = ({ status, word }: ScoredRun, failureClass: FailureClass): string =>
-  `${LABELS[failureClass]}${status !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
+const labelOf = ({ result, word }: ScoredRun, failureClass: FailureClass): string =>
+  `${LABELS[failureClass]}${testStatusOf(result) !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
 
 /** The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run failed. */
 const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns | 'question'> | undefined => {
@@ -94,7 +97,7 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns 
     const start = label === worst.label ? harm : `${label}: ${harm}`;
     return [`${start} in `, ...namesOf(same.map(({ run }) => run)), ...(reason === undefined ? [] : [` (${reason})`])];
   });
-  const isAccepted = failures.every(({ run }) => run.status === 'passed');
+  const isAccepted = failures.every(({ run }) => testStatusOf(run.result) === 'passed');
   const colour = ['bug', 'cause-unknown'].includes(worst.outcome) && worst.run.status !== 'passed' ? 'red' : 'yellow';
   return { outcome: worst.outcome, isAccepted, colour, label: worst.label, parts: joined(sentences, '; ') };
 };
@@ -178,8 +181,9 @@ export const answersOf = ({
     const row = { id, question: QUESTIONS[id], ...evidence };
     const failure = failureIn(evidence.runs);
     if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
+    const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
     if (!evidence.runs.some(provesSurvival) || evidence.runs.some(isSuspect))
-      return { ...row, ...NOT_TESTED, parts: whyOpen(id, evidence) };
+      return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
   });
   const others = otherScenarios(evidenceOf(undefined));

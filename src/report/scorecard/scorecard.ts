@@ -12,7 +12,8 @@ import { type Answer, answersOf } from './answers.ts';
 import { type Entry, entriesByMistake, scenariosOf } from './entries.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
-import { type ScoredRun, scoredRun } from './scored-run.ts';
+import { type ScoredRun, scoredRunsOf } from './scored-run.ts';
+import { type TestVerdict, testVerdictOf } from './test-verdict.ts';
 
 export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour' | 'needsAction'> {
   readonly title: string;
@@ -40,6 +41,8 @@ export interface Scorecard {
   readonly skipped: readonly SkippedRun[];
   /** Why the command could not make all runs. */
   readonly failure?: string;
+  /** Present if the command was `test`. */
+  readonly test?: TestVerdict;
 }
 
 const WORST_FIRST: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
@@ -64,21 +67,26 @@ const askedInWords = (answers: readonly Answer[]): string => {
   return `${open}. Run all scenarios for the full answer.`;
 };
 
-export const scorecardOf = ({ runs: results, skipped, failure, isRepeat }: Omit<Runs, 'version'>): Scorecard => {
-  const runs = results.map(scoredRun);
+export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
+  const { runs: results, skipped, failure, isRepeat, shard, test: facts } = made;
+  const runs = scoredRunsOf(made);
   const members = grouped(runs, (run) => GROUPS.find(({ fits }) => fits(run))?.name ?? 'safe');
   const inGroup = (name: GroupName): readonly ScoredRun[] => members.get(name) ?? [];
   const [first] = results;
   const isOneLock = first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
   const isIncomplete = failure !== undefined;
-  const { answers = [], others } = isOneLock && isCustomLock(first) ? answersOf({ runs, skipped, isIncomplete }) : {};
+  const { answers = [], others } =
+    isOneLock && isCustomLock(first) ? answersOf({ runs, skipped, isIncomplete: isIncomplete || facts?.isOutOfTime === true }) : {};
   const openQuestions = answers.filter(({ outcome }) => outcome === 'not-tested').length;
   const isAlone = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
   const needsScope = answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
+  const test = facts && testVerdictOf({ facts, runs, answers, isIncomplete, isPart: shard !== undefined });
+  const ofTest = test && [...test.objections.map(({ text }) => text), test.sweep];
   return {
-    headline: headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
-    scope: { witness: witnessInWords(results), questions: needsScope ? [askedInWords(answers)] : [] },
+    ...(test && { test }),
+    headline: test?.headline ?? headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
+    scope: { witness: witnessInWords(results), questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []) },
     answers,
     table: isOneScenario ? [] : [...answers, ...(others ? [others] : [])],
     ...(isOneLock && { lock: { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) } }),

@@ -3,6 +3,7 @@
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { mistakeInWords } from '../outcome/mistake-in-words.ts';
@@ -10,6 +11,7 @@ import { findingOf } from '../outcome/open-finding.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, hitsLimit, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
+import type { Runs } from '../report.ts';
 
 /** Whose fault a failure of a custom lock is, the worst first. */
 export const FAILURE_CLASSES = ['bug', 'cause-unknown', 'too-slow', 'precaution', 'limit'] as const;
@@ -87,3 +89,13 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
     mistakes,
   };
 };
+
+/** `test` passes a limit, a missing precaution and an ignored bug. A required question fails by itself, and not through its runs. */
+export const inTest = (run: ScoredRun, { ignored }: Pick<TestFacts, 'ignored'>): ScoredRun => {
+  const { failureClass, mistakes } = run;
+  const isIgnored = failureClass === 'bug' && mistakes.length > 0 && mistakes.every(({ name }) => ignored.includes(name));
+  return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? { ...run, status: 'passed' } : run;
+};
+
+export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>
+  runs.map(scoredRun).map((run) => (test ? inTest(run, test) : run));

@@ -5,7 +5,7 @@ import type { RunProgress } from '../../model/run-progress.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortTitleOf } from '../outcome/run-in-words.ts';
-import { testStatusOf } from '../outcome/test-status.ts';
+import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
 import { verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Progress } from './progress.ts';
 import { type RunTimes, roughly, timeLeft } from './time-left.ts';
@@ -18,6 +18,13 @@ export interface CountedRun {
   finish(result: RunResult | undefined): void;
 }
 
+export interface RunOutcome {
+  readonly status: TestStatus;
+  readonly words: string;
+}
+
+const verdictOf = (result: RunResult): RunOutcome => ({ status: testStatusOf(result), words: verdictWord(result) });
+
 type Entry = { -readonly [Key in keyof RunTimes]: RunTimes[Key] };
 
 const NAMES_SHOWN = 3;
@@ -25,6 +32,7 @@ const NAMES_SHOWN = 3;
 /** Shows nothing for a single run: its report follows at once. */
 export class BatchProgress implements Disposable {
   readonly #progress: Progress;
+  readonly #outcomeOf: typeof verdictOf;
   readonly #entries = new Set<Entry>();
   #overall: Disposable | undefined;
   #finished = 0;
@@ -33,7 +41,8 @@ export class BatchProgress implements Disposable {
   #unanswered = 0;
   #skipped = 0;
 
-  constructor(progress: Progress) {
+  constructor(progress: Progress, outcomeOf = verdictOf) {
+    this.#outcomeOf = outcomeOf;
     this.#progress = progress;
   }
 
@@ -74,11 +83,11 @@ export class BatchProgress implements Disposable {
     entry.ended = now;
     this.#finished += 1;
     const took = now - (entry.began ?? now);
-    const status = testStatusOf(result);
+    const { status, words } = this.#outcomeOf(result);
     if (status === 'failed') this.#failed.push(result.scenario);
     if (status === 'error') this.#unanswered += 1;
     if (!this.#overall) return;
-    const outcome = `${verdictWord(result)} in ${duration(took)}`;
+    const outcome = `${words} in ${duration(took)}`;
     const rest = [...this.#timeLeft(), ...(this.#failed.length > 0 ? [`${this.#failed.length} failed so far`] : [])];
     this.#progress.log(`[${this.#count()}] ${shortTitleOf(result)}: ${outcome}${rest.length > 0 ? ` (${rest.join(', ')})` : ''}`);
   }

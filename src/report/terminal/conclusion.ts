@@ -16,6 +16,7 @@ const paragraph = (lines: readonly string[]): string => (lines.length === 0 ? ''
 export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: ScorecardOptions, options: TerminalOptions): string => {
   const { runs, skipped, isRepeat } = made;
   const card = scorecardOf(made);
+  if (card.test) return renderScorecard(card, { ...scorecardOptions, occasional: new Set(made.test?.occasional) }, options);
   const style = styleOf(options);
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));

@@ -6,6 +6,7 @@ import { type Entry, scenariosOf } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
+import { PIN_IN_WORDS, type TestVerdict } from '../scorecard/test-verdict.ts';
 import { padTo, widthOf } from '../text/columns.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -30,22 +31,22 @@ export const renderScorecard = (
   { verbose = false, keepsOnlyFailed = false, hasAccepted = false, isPartial = false, occasional = new Set() }: ScorecardOptions,
   options: TerminalOptions,
 ): string => {
-  const { groups, skipped } = card;
+  const { groups, skipped, test } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
   const first = groups.flatMap(({ runs }) => runs).find(({ status }) => !keepsOnlyFailed || status !== 'passed');
   const sections = [
-    subjectLines(card, style),
-    headlineLines(card, style),
+    card.lock ? subjectLines(card, style) : [],
+    test ? [] : headlineLines(card, style),
     ...groups.filter(isExplained).map((group) => explainedGroup(group, { occasional, verbose }, style)),
     [
       ...drawAnswers(card, style, (run) => (isByChance(run, occasional) ? ' (fails only in some runs)' : '')),
       ...(verbose ? [] : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
     ],
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
-    hasAccepted ? [] : nextStep(groups, isPartial, style),
+    hasAccepted || test ? [] : nextStep(groups, isPartial, style),
     [
-      ...helpFor(groups, !hasAccepted && !isPartial, style).flatMap((text) => wrap(text, style.width, ' ')),
+      ...helpFor(groups, !hasAccepted && !isPartial && !test, style).flatMap((text) => wrap(text, style.width, ' ')),
       ...(first
         ? [
             ` ${style.dim(style.text(`The full report of ${first.result.scenario}:`))}`,
@@ -54,8 +55,22 @@ export const renderScorecard = (
           ]
         : []),
     ],
+    ...(test ? answerOfTest(card, test, style) : []),
   ];
   return `\n${sections.flatMap((lines) => (lines.length > 0 ? [lines.join('\n')] : [])).join('\n\n')}\n\n`;
+};
+
+/** It stands last, where the terminal still shows it. Options are never wrapped, so that they can be copied. */
+const answerOfTest = (card: Scorecard, { pin }: TestVerdict, style: Style): string[][] => {
+  const bugs = card.groups.find(({ name }) => name === 'bugs')?.runs ?? [];
+  const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
+  const offer = (text: string, option: string): string[] => [...wrap(text, style.width, ' '), `   ${style.bold(style.text(option))}`];
+  const hasNewBug = names.size > 0 && bugs.some(({ status }) => status !== 'passed');
+  return [
+    pin === undefined ? [] : offer(PIN_IN_WORDS, pin),
+    hasNewBug ? offer('If you cannot fix a bug yet, this lets the test pass:', `--ignore ${[...names].join(',')}`) : [],
+    [...headlineLines(card, style), ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' '))],
+  ];
 };
 
 const subjectLines = ({ lock, servers }: Scorecard, style: Style): string[] => {

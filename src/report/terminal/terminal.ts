@@ -124,7 +124,8 @@ const phaseLines = ({ name, ok, summary, took }: Phase, style: Style): string[] 
 /** The report of each run, and the conclusion if there are several. */
 export async function* renderTerminalReports(reported: Reported): AsyncGenerator<string> {
   const { runs, failure, historyOf, display } = reported;
-  for (const run of runs) yield `${renderTerminal(run, await timelineOf(run, historyOf(run)), display)}\n`;
+  for (const run of reported.test && !display.verbose ? [] : runs)
+    yield `${renderTerminal(run, await timelineOf(run, historyOf(run)), display)}\n`;
   yield renderConclusion(reported, { verbose: display.verbose }, display);
   if (failure !== undefined) yield `Failed: ${failure}\n`;
 }

@@ -8,7 +8,7 @@ import { ARRANGEMENTS, can, type TopologyKind } from '../../model/topology.ts';
 
 export interface HuntProfile {
   readonly topology: TopologyKind;
-  /** Where the tap's faults are tried. They touch no server, so one server of a consensus system does for three, and starts sooner. */
+  /** Where the tap's faults are tried. They touch no server, so one server will do if the lock runs on one, and starts sooner. */
   readonly tapTopology: TopologyKind;
   /** The lease that contenders ask for. */
   readonly ttl: Millis;
@@ -58,7 +58,8 @@ export const profileOf = (lock: LockDefinition, requested: Millis | undefined): 
   const canPauseAll = can(topology, 'protocol') && !can(topology, 'succession');
   return {
     topology,
-    tapTopology: (can(topology, 'consensus') && lock.topologies.find((kind) => kind === `${topology}-single`)) || topology,
+    tapTopology:
+      (lock.customLock || can(topology, 'consensus') ? lock.topologies.find((kind) => kind.endsWith('single')) : undefined) ?? topology,
     ttl: fixedTtl ?? (can(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
     voters: grants === 'majority' ? Array.from({ length: servers }, (_, index) => `redis-${index + 1}`) : [],

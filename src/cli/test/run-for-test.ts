@@ -1,18 +1,21 @@
-/** Makes the runs of a `testLock` as `redlock-chaos run` does, and returns their results. */
-import { InfrastructureError, UsageError } from '../../model/errors.ts';
+/** Makes the runs of a `testLock` as `redlock-chaos run` or `test` does, and returns their results. */
+import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { findingOf } from '../../report/outcome/open-finding.ts';
 import { storyOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
+import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { LockTestAnswer, LockTestRequest } from '../api/lock-test.ts';
 import type { CommandRuns } from '../output/run-output.ts';
-import { DEFAULTS } from '../run-flags.ts';
-import { runAll } from './run-all.ts';
+import { runAll } from '../run/run-all.ts';
+import { ALL, DEFAULTS } from '../run-flags.ts';
+import { bugNamed, questionNamed } from '../test-options.ts';
+import { testAll } from './test-all.ts';
 
 /** @throws UsageError for a scenario that does not fit the lock, InfrastructureError if a run failed */
 export const runForTest = async (request: LockTestRequest, scenarios: readonly Scenario[]): Promise<LockTestAnswer> => {
-  const { lock, scenarios: scenario, accept = {}, ...options } = request;
+  const { lock, scenarios: scenario = [ALL], accept = {}, ...options } = request;
   const [module, command] = typeof lock === 'string' ? [[lock], []] : [undefined, lock];
   let made: CommandRuns = { runs: [], skipped: [] };
   const output = {
@@ -25,10 +28,25 @@ export const runForTest = async (request: LockTestRequest, scenarios: readonly S
   };
   const reasons = Object.fromEntries(Object.entries(accept).flatMap(([name, reason]) => (reason === undefined ? [] : [[name, reason]])));
   const flags = { ...DEFAULTS, ...options, scenario, accept: reasons, ...(module && { lock: module }) };
-  await runAll(flags, scenarios, command, { outputOf: async () => output, isRemembered: false });
+  const quietly = { outputOf: async () => output, isRemembered: false };
+  if (!request.scenarios) {
+    const rules = { require: (flags.require ?? []).map(questionNamed), ignore: (flags.ignore ?? []).map(bugNamed) };
+    return answerOfTest(await testAll({ ...flags, ...rules }, scenarios, command, quietly), made);
+  }
+  await runAll(flags, scenarios, command, quietly);
   // The folder of a run does not keep the values of variables: they may be secret.
   const variables = Object.keys(options.env ?? {}).map((name) => `--env ${name} `);
   return answerOf(made, `npx redlock-chaos run ${variables.join('')}--replay`);
+};
+
+/** @throws InfrastructureError if a run failed */
+const answerOfTest = (exitCode: number, made: CommandRuns): LockTestAnswer => {
+  const { runs } = made;
+  const message = renderConclusion(made, {}, { width: 100, color: false, unicode: true });
+  if (exitCode === EXIT.asExpected) return { runs };
+  if (exitCode === EXIT.violated || exitCode === EXIT.unavailable) return { runs, failure: { kind: 'lock failed', message } };
+  if (exitCode === EXIT.inconclusive) return { runs, failure: { kind: 'proved nothing', message } };
+  throw new InfrastructureError(made.failure ?? message);
 };
 
 /** A violation counts even if the run failed later. An inconclusive run may have found something too. */

@@ -1,0 +1,54 @@
+/** Chooses the runs of a command line. The preflights of custom locks run here. */
+import type { Source } from '../../model/custom-lock.ts';
+import type { LockDefinition } from '../../model/lock.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
+import { newProject } from '../../run/testbed/choose-mode.ts';
+import { startSpareContenders } from '../../run/testbed/contender-process.ts';
+import { loadCustomLock } from '../custom-lock/load-lock.ts';
+import { jobsOf, type RunFlags, trialsOf } from '../run-flags.ts';
+import { cellsOf } from '../selection/cells.ts';
+import { onlyRuns } from '../selection/last-failed.ts';
+import { partOf } from '../selection/part-of-cells.ts';
+import { selectReplay } from '../selection/replay.ts';
+import type { Selection } from '../selection/selection.ts';
+import type { CommandContext } from './run-context.ts';
+
+/** Two for the preflight, and two for each of the first runs. */
+const spareContendersFor = (chosen: readonly Scenario[], flags: RunFlags): number =>
+  2 + 2 * Math.min(chosen.length, jobsOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
+
+export const preflightOf = async (
+  source: Source,
+  chosen: readonly Scenario[],
+  { flags, progress, say, pool }: CommandContext,
+  signal: AbortSignal,
+): Promise<LockDefinition> => {
+  using run = progress.ofRun(sourceInWords(source));
+  const loading = { scenarios: chosen, say, signal, doing: run.doing };
+  // Contenders on external servers need another environment than spare ones have.
+  if (flags.infra === 'external') return await loadCustomLock(source, flags, loading);
+  using _ = startSpareContenders(pool, newProject(), spareContendersFor(chosen, flags));
+  return await loadCustomLock(source, flags, { ...loading, pool });
+};
+
+/** Notes the seed and the skipped runs. @returns the runs to make here: with `--shard`, only a part */
+export const recordSelection = (selection: Selection, { flags, record }: CommandContext): Selection => {
+  record.seed = selection.cells[0]?.seed;
+  record.skip(selection.skipped);
+  if (!flags.shard) return selection;
+  const { cells, shard } = partOf(selection.cells, trialsOf(flags), { ...flags, shard: flags.shard });
+  record.shard = shard;
+  return { ...selection, cells };
+};
+
+export const chooseRuns = async (
+  scenarios: readonly Scenario[],
+  sources: readonly Source[],
+  context: CommandContext,
+): Promise<Selection> => {
+  const { flags, signal } = context;
+  const preflights = sources.map((source) => (chosen: readonly Scenario[]) => preflightOf(source, chosen, context, signal));
+  const requested = flags.replay === undefined ? await cellsOf(flags, scenarios, preflights) : selectReplay(flags.replay, flags);
+  return recordSelection(flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested, context);
+};

@@ -1,0 +1,66 @@
+/** Chooses the scenarios of `test`, each on the form of the servers that it needs. The preflight runs here. */
+import { applicationOf, type Source } from '../../model/custom-lock.ts';
+import { RedlockChaosError } from '../../model/errors.ts';
+import type { LockDefinition } from '../../model/lock.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+import { can } from '../../model/topology.ts';
+import { withDeadline } from '../../run/conductor/run-deadline.ts';
+import { StoryRunner } from '../../run/hunt/story-runner.ts';
+import { findByName } from '../../run/planning/find-by-name.ts';
+import { modeFor } from '../../run/testbed/deployment.ts';
+import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { composePath } from '../../servers/runtime/package-root.ts';
+import { preflightOf, recordSelection } from '../run/choose-runs.ts';
+import type { CommandContext } from '../run/run-context.ts';
+import { dependsOnTiming } from '../scheduling/timed.ts';
+import { cellsOf } from '../selection/cells.ts';
+import { chooseScenarios } from '../selection/choose-scenarios.ts';
+import type { Selection } from '../selection/selection.ts';
+
+/** A client that waits for a Sentinel or a cluster may never give up. */
+const FIT_LIMIT: Millis = 30_000;
+
+/**
+ * Restarts, cuts and clock jumps are asked on one Redis. A lock for Sentinel or a cluster gets them if it also works there, which a run without
+ * faults shows. An application has stories for every form.
+ */
+const withOneRedis = async (
+  lock: LockDefinition,
+  catalogue: readonly Scenario[],
+  { flags, say, pool }: CommandContext,
+  signal: AbortSignal,
+): Promise<LockDefinition> => {
+  const { on = 'other', traits } = lock.customLock ?? {};
+  const story = findByName('scenario', 'baseline', catalogue).stories.single;
+  if (!story || !can(on, 'redis') || !can(on, 'succession') || traits?.waitsForReplicas || applicationOf(traits)) return lock;
+  const { infra, publishAddress, composeFile, env: environment = {} } = flags;
+  const widened: LockDefinition = { ...lock, topologies: [...lock.topologies, 'single'] };
+  const deployment = { mode: await modeFor(infra, { say, signal, publishAddress, composeFile }), publishAddress };
+  const compose = readComposeFile(composeFile ?? composePath());
+  using runner = new StoryRunner({ lock: widened, topology: 'single' }, { compose, deployment, environment, pool });
+  using deadline = withDeadline(FIT_LIMIT, signal);
+  const result = await runner.run({ story, seed: 'fit', signal: deadline.signal }).catch((error: unknown) => {
+    if (!(error instanceof RedlockChaosError)) throw error;
+  });
+  const grants = result?.checks.find(({ name }) => name === 'coverage')?.values['grants'];
+  if (result?.failure === undefined && Number(grants) > 0) return widened;
+  say('The lock does not run on one Redis, so the scenarios that need one are left out. To get them, let it fall back on REDIS_URL.');
+  return lock;
+};
+
+/** `signal`: also aborts at the time limit. */
+export const chooseTestRuns = async (
+  source: Source,
+  catalogue: readonly Scenario[],
+  context: CommandContext,
+  signal: AbortSignal,
+): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
+  const { flags } = context;
+  const { scenarios } = await chooseScenarios({ ...flags, hasCustomLock: true }, catalogue);
+  const lock = await withOneRedis(await preflightOf(source, scenarios, context, signal), catalogue, context, signal);
+  const all = await cellsOf(flags, catalogue, [async () => lock]);
+  // A built-in threshold measures the machine as much as the lock, and a missed one is no bug.
+  const cells = all.cells.filter(({ plan }) => !(catalogue.includes(plan.scenario) && dependsOnTiming(plan.story)));
+  return { lock, selection: recordSelection({ ...all, cells }, context) };
+};

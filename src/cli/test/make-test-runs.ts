@@ -1,0 +1,84 @@
+/** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
+import type { LockDefinition } from '../../model/lock.ts';
+import { BatchProgress } from '../../report/terminal/batch-progress.ts';
+import { profileOf } from '../../run/hunt/profile.ts';
+import { StoryRunner } from '../../run/hunt/story-runner.ts';
+import { Sweep } from '../../run/hunt/sweep/sweep.ts';
+import { NOTHING_TRIED } from '../../run/hunt/tally.ts';
+import type { PreparedRuns } from '../run/prepare-runs.ts';
+import type { CommandContext } from '../run/run-context.ts';
+import { type TrialOptions, trialTask } from '../run/run-trial.ts';
+import type { Jobs, RunFlags } from '../run-flags.ts';
+import { Scheduler } from '../scheduling/scheduler.ts';
+import type { TestRecord } from './test-record.ts';
+
+interface TestSettings {
+  readonly lock: LockDefinition;
+  readonly jobs: Jobs;
+  readonly retries: number;
+  readonly record: TestRecord;
+  /** Also aborts at the time limit. */
+  readonly signal: AbortSignal;
+}
+
+const whyNoSweep = ({ customLock }: LockDefinition, { nodes }: RunFlags): string | undefined => {
+  if (nodes) return 'it needs servers of its own, and --own-redis names yours';
+  return customLock?.traits.sharesLinks && 'it cuts the links of one contender, and with {announce} all contenders share them';
+};
+
+/** @throws the first error, once both parts have cleaned up */
+export const makeTestRuns = async (
+  { cells, compose, deployment }: PreparedRuns,
+  { lock, jobs, retries, record, ...settings }: TestSettings,
+  { flags, clock, progress, say, pool }: CommandContext,
+): Promise<void> => {
+  const scheduler = new Scheduler(jobs);
+  const failure = new AbortController();
+  const signal = AbortSignal.any([settings.signal, scheduler.signal, failure.signal]);
+  const execution = { compose, deployment, environment: flags.env ?? {}, pool };
+  using batch = new BatchProgress(progress, record.outcomeOf);
+
+  const sweep = async (): Promise<void> => {
+    const reason = whyNoSweep(lock, flags);
+    if (reason !== undefined) return record.skipSweep(reason);
+    const profile = profileOf(lock, flags.ttl);
+    using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
+    using line = progress.ofRun('sweep');
+    await new Sweep({
+      runner,
+      profile,
+      signal,
+      clock,
+      admit: scheduler.admit,
+      doing: line.doing,
+      seed: cells[0]?.seed ?? '',
+      shard: flags.shard,
+      lockOptions: flags.lockOption,
+      stages: ['single'],
+      ignored: [],
+      tally: NOTHING_TRIED,
+      onProgress: ({ begun, trials }) => line.doing(`fault ${begun} of ${trials}`),
+      onTally: (tally) => record.setSweep(tally),
+      async onFind(find) {
+        runner.keep(find.result);
+        record.addFind(find);
+      },
+    }).run();
+  };
+
+  const options: TrialOptions = {
+    execution: { ...execution, keep: 'never', signal },
+    trials: 1,
+    retries,
+    namesLock: false,
+    batch,
+    say,
+    isNeeded: () => !signal.aborted,
+    hasTime: () => !signal.aborted,
+    onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
+  };
+  record.expect(cells);
+  const parts = [sweep(), scheduler.runAll(cells.map((cell) => trialTask(cell, 1, options)))];
+  await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
+  failure.signal.throwIfAborted();
+};

@@ -1,0 +1,57 @@
+/** `redlock-chaos test`, step by step: one preflight, then the scenarios and the sweep side by side, and one report. */
+import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { withDeadline } from '../../run/conductor/run-deadline.ts';
+import { waitsForLongLease } from '../../run/planning/lease-time.ts';
+import { sourcesOf } from '../custom-lock/load-lock.ts';
+import { timeLimitOf } from '../hunt/hunt-bed.ts';
+import { outputOf } from '../output/run-output.ts';
+import { prepareRuns } from '../run/prepare-runs.ts';
+import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
+import { CommandContext } from '../run/run-context.ts';
+import { jobsOf, retriesOf } from '../run-flags.ts';
+import { writeLastCommand } from '../stored-runs/last-command.ts';
+import type { TestFlags } from '../test-options.ts';
+import { chooseTestRuns } from './choose-test-runs.ts';
+import { makeTestRuns } from './make-test-runs.ts';
+import { TestRecord } from './test-record.ts';
+
+/** `command`: the program of the lock. Resolves to the exit code. */
+export const testAll = async (
+  flags: TestFlags,
+  scenarios: readonly Scenario[],
+  command: readonly string[],
+  options: RunAllOptions = { outputOf, isRemembered: true },
+): Promise<number> => {
+  const [retries, jobsIn, timeLimit] = [retriesOf(flags), jobsOf(flags), timeLimitOf(flags)];
+  const [source, ...others] = sourcesOf(flags, command);
+  if (!source || others.length > 0)
+    throw new UsageError('test: name one lock of your own', {
+      hint: 'Such as --on single -- python worker.py, or --lock ./lock.mjs. `run` has the built-in locks, and compares modules.',
+    });
+  await using context = new CommandContext(flags);
+  const { progress, say, signal } = context;
+  const output = await options.outputOf(flags, { trials: 1, isCustomLock: true, aside: (write) => progress.aside(write) });
+  using deadline = withDeadline(timeLimit, signal);
+  const record = new TestRecord(flags, context);
+  try {
+    const { lock, selection } = await chooseTestRuns(source, scenarios, context, deadline.signal);
+    const prepared = await prepareRuns(selection, context);
+    const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
+    await makeTestRuns(prepared, { lock, jobs, retries, record, signal: deadline.signal }, context);
+  } catch (error) {
+    const isOutOfTime = deadline.signal.aborted && !signal.aborted;
+    if (!isOutOfTime) {
+      await output.failed(record.conclude(false), error);
+      throw error;
+    }
+  }
+
+  const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
+  const made = { ...record.conclude(deadline.signal.aborted && !stopped), ...(stopped && { failure: stopped.message }) };
+  if (options.isRemembered) writeLastCommand(command, flags, { seed: context.record.seed, ...made, say });
+  const [unwritten] = await output.finish(made);
+  if (flags.folders === 'failed') removeFolders(made.runs);
+  return stopped?.exitCode ?? unwritten ?? scorecardOf(made).test?.exitCode ?? EXIT.infrastructure;
+};

@@ -1,0 +1,103 @@
+/** Collects the runs and finds of `test`, and announces each bug when it first shows. */
+import { relative } from 'node:path';
+import { isUnfit } from '../../judge/verdict/exit-code.ts';
+import { askedByTrial } from '../../model/asked-by.ts';
+import { UsageError } from '../../model/errors.ts';
+import { failsOccasionally } from '../../model/expectation.ts';
+import { duration } from '../../model/phrases.ts';
+import { SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { millis } from '../../model/time.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { LABELS } from '../../report/scorecard/answers.ts';
+import { inTest, scoredRun } from '../../report/scorecard/scored-run.ts';
+import type { RunOutcome } from '../../report/terminal/batch-progress.ts';
+import { writeResult } from '../../run/conductor/execute.ts';
+import type { Find } from '../../run/hunt/investigate.ts';
+import type { HuntTally } from '../../run/hunt/tally.ts';
+import type { CommandRuns } from '../output/run-output.ts';
+import type { CommandContext } from '../run/run-context.ts';
+import type { Cell } from '../selection/selection.ts';
+import { pairOf } from '../selection/unfit-pairs.ts';
+import type { TestFlags } from '../test-options.ts';
+
+export class TestRecord {
+  readonly #rules: Pick<TestFacts, 'required' | 'ignored'>;
+  readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
+  /** Undefined until the preflight is over. */
+  #cells: readonly Cell[] | undefined;
+  readonly #finished = new Set<Cell>();
+  /** By their folders: one run may show several bugs. */
+  readonly #finds = new Map<string, RunResult>();
+  readonly #announced = new Set<string>();
+  #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
+
+  constructor({ require: required = [], ignore: ignored = [] }: TestFlags, context: Pick<CommandContext, 'record' | 'clock' | 'say'>) {
+    this.#rules = { required, ignored };
+    this.#context = context;
+  }
+
+  expect(cells: readonly Cell[]): void {
+    this.#cells = cells;
+  }
+
+  readonly outcomeOf = (result: RunResult): RunOutcome => {
+    const { failureClass, word, status } = inTest(scoredRun(result, 0), this.#rules);
+    return { status, words: failureClass ? LABELS[failureClass] : word.toLowerCase() };
+  };
+
+  /** `isStopping`: the command is ending. A run that this has cut short counts only if it shows a bug. */
+  addRun(cell: Cell, result: RunResult, isStopping: boolean): void {
+    const { record } = this.#context;
+    if (isStopping && result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug') return;
+    this.#finished.add(cell);
+    if (isUnfit(result)) {
+      record.skip([{ ...pairOf(cell), error: new UsageError(result.failure ?? 'refused') }]);
+      return;
+    }
+    record.add(result, this.#cells?.indexOf(cell) ?? 0);
+    this.#announce(result);
+  }
+
+  /** A find becomes a run like the others, under the question that its fault asks. */
+  addFind({ story, result, isShrunk }: Find): void {
+    const step = story.steps.at(-1);
+    const asked = isShrunk && step && 'trial' in step && askedByTrial(step.trial);
+    const run = { ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) };
+    writeResult(run);
+    this.#finds.set(run.folder, run);
+    this.#announce(run);
+  }
+
+  setSweep({ sweep, doubt }: HuntTally): void {
+    const { trials = 0, tried = 0 } = sweep?.single ?? {};
+    this.#sweep = { requests: sweep?.requests ?? 0, trials, tried, ...(doubt !== undefined && (!sweep || tried < trials) && { doubt }) };
+  }
+
+  skipSweep(reason: string): void {
+    this.#sweep = { ...this.#sweep, skipped: reason };
+  }
+
+  conclude(isOutOfTime: boolean): CommandRuns {
+    const { runs, ...made } = this.#context.record.runs;
+    const namesOf = (fits: (cell: Cell) => boolean) => this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
+    const test = {
+      ...this.#rules,
+      occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
+      unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? ['the scenarios'],
+      isOutOfTime,
+      sweep: this.#sweep,
+    };
+    return { ...made, runs: [...runs, ...this.#finds.values()], test };
+  }
+
+  #announce(result: RunResult): void {
+    const { clock, say } = this.#context;
+    const { failureClass, mistakes } = scoredRun(result, 0);
+    for (const { name, title } of failureClass === 'bug' ? mistakes : []) {
+      if (this.#announced.has(title)) continue;
+      this.#announced.add(title);
+      say(`Bug after ${duration(millis(clock.now()))}: ${title} (${name}).`);
+      say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);
+    }
+  }
+}

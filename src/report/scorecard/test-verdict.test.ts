@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import type { TestFacts } from '../../model/test-facts.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { documentSchema } from '../formats/document-schema.ts';
+import { renderGithub } from '../formats/github.ts';
+import { renderJson } from '../formats/json.ts';
+import { renderJunit } from '../formats/junit.ts';
+import { renderMarkdown } from '../formats/markdown.ts';
+import { mergeParts } from '../outcome/merge-parts.ts';
+import type { Reported } from '../report.ts';
+import { result } from '../result.fixture.ts';
+import { headlineInWords } from './headline.ts';
+import { scorecardOf } from './scorecard.ts';
+
+const lock = 'python worker.py';
+const run = (scenario: string, more: Partial<RunResult>) =>
+  result({ scenario, lock, topology: 'single', expected: 'holds', asExpected: false, exitCode: 1, ...more });
+const passed = (scenario: string) => run(scenario, { verdict: 'holds', asExpected: true, exitCode: 0, checks: [] });
+
+const LIMIT = run('pause-holder', { mistakes: [] });
+const PRECAUTION = run('long-work', { mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal' });
+const BUG = run('sweep/acquiring-1-close-after', { mistakes: ['mutual-exclusion:split-brain'] });
+const STALL = run('aftermath', { verdict: 'unavailable', exitCode: 2, mistakes: ['liveness'], checks: [] });
+const UNPROVED = run('latency', { verdict: 'inconclusive', exitCode: 3, checks: [] });
+const CORRECT = [passed('kill-holder'), LIMIT, PRECAUTION];
+
+const sweep = { requests: 4, trials: 60, tried: 60 };
+const made = (runs: RunResult[], facts: Partial<TestFacts> = {}): Reported => ({
+  version: '0',
+  runs,
+  skipped: [],
+  test: { required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false, sweep, ...facts },
+  historyOf: async function* () {},
+  display: { width: 100, color: false, unicode: true, cwd: '/' },
+});
+
+describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
+  ['only limits and missing precautions', [], {}, 0],
+  ['a required question that is survived', [], { required: ['holder-dies'] }, 0],
+  ['an ignored bug', [BUG], { ignored: ['mutual-exclusion:split-brain'] }, 0],
+  ['a sweep that does not apply', [], { sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no links' } }, 0],
+  ['a bug', [BUG, STALL], {}, 1],
+  ['a bug beside an ignored one', [BUG, STALL], { ignored: ['mutual-exclusion:split-brain'] }, 2],
+  ['a failure of unknown cause', [{ ...BUG, causeUnknown: true }], { ignored: ['mutual-exclusion:split-brain'] }, 1],
+  ['a required question that is not survived', [], { required: ['long-work'] }, 1],
+  ['a stall, and a run without proof', [STALL, UNPROVED], {}, 2],
+  ['a run without proof', [UNPROVED], {}, 3],
+  ['a required question that was not asked', [], { required: ['failover'] }, 3],
+  ['a scenario that is left', [], { unfinished: ['latency'], isOutOfTime: true }, 3],
+  ['a fault that is left', [], { sweep: { ...sweep, tried: 59 } }, 3],
+  ['a sweep that did not begin', [], { sweep: { requests: 0, trials: 0, tried: 0 } }, 3],
+  ['a server that ended', [BUG, { ...UNPROVED, exitCode: 4, failure: 'redis-1 has ended' }], {}, 4],
+])('a test with %s', (_, runs, facts, exitCode) => {
+  const reported = made([...CORRECT, ...runs], facts);
+
+  it(`ends with ${exitCode}, and every format agrees`, () => {
+    expect(documentSchema.parse(JSON.parse(renderJson(reported))).answer?.exitCode).toBe(exitCode);
+    const isGreen = [!/<failure|<error/.test(renderJunit(reported)), !renderGithub(reported).includes('::error'), renderMarkdown(reported).startsWith('## ✅')];
+    expect(isGreen).toEqual(Array(3).fill(exitCode === 0));
+  });
+});
+
+it('states in a green headline what the lock does not promise', () => {
+  expect(headlineInWords(scorecardOf(made(CORRECT)).headline)).toMatch(
+    /^Nothing to fix\. Missing precautions: long-work\. Limits: holder-paused\. Does not apply: failover\. Not tested: holder-cut-off, /,
+  );
+});
+
+it('pins what the lock survives, unless that is by chance or pinned already', () => {
+  const pinOf = (facts: Partial<TestFacts>) => scorecardOf(made([...CORRECT, passed('clock-jump')], facts)).test?.pin;
+  expect(pinOf({})).toBe('--require holder-dies,clock-jump');
+  expect(pinOf({ occasional: ['clock-jump'] })).toBe('--require holder-dies');
+  expect(pinOf({ required: ['clock-jump', 'holder-dies'] })).toBeUndefined();
+});
+
+describe('the parts of a test', () => {
+  const runs = [
+    { scenario: 'kill-holder', lock, shard: 1 },
+    { scenario: 'pause-holder', lock, shard: 2 },
+  ];
+  const part = (index: number, own: RunResult[], facts: Partial<TestFacts> = {}) => ({
+    ...made(own, { required: ['holder-dies'], ...facts }),
+    file: `${index}.json`,
+    shard: { index, total: 2, options: {}, runs },
+  });
+  const first = part(1, [passed('kill-holder')]);
+
+  it('leave a required question to the part that asks it', () => {
+    expect(scorecardOf(part(2, [LIMIT])).test?.exitCode).toBe(0);
+  });
+
+  it.each([
+    [part(2, [LIMIT]), 0],
+    [part(2, [LIMIT, BUG]), 1],
+    [part(2, [], { unfinished: ['pause-holder'], isOutOfTime: true }), 3],
+    [part(2, [LIMIT], { sweep: { requests: 0, trials: 0, tried: 0 } }), 3],
+  ])('merge into one answer (%#)', (second, exitCode) => {
+    const merged = mergeParts([first, second]);
+    expect([merged.troubles, scorecardOf(merged).test?.exitCode]).toEqual([[], exitCode]);
+  });
+});

@@ -1,0 +1,140 @@
+/** The answer of `test`: whether the lock has something to fix, and what is left to try. */
+import { EXIT } from '../../model/errors.ts';
+import { list, plural } from '../../model/phrases.ts';
+import type { QuestionId } from '../../model/question.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
+import type { Answer } from './answers.ts';
+import { partsInWords } from './answers.ts';
+import { scenariosOf } from './entries.ts';
+import type { Headline } from './headline.ts';
+import type { FailureClass, ScoredRun } from './scored-run.ts';
+
+/** A reason for a red test that no single run shows. */
+export interface Objection {
+  readonly title: string;
+  readonly text: string;
+  readonly exitCode: number;
+}
+
+export interface TestVerdict {
+  readonly exitCode: number;
+  readonly headline: Headline;
+  readonly objections: readonly Objection[];
+  /** What the sweep has tried, in a sentence. */
+  readonly sweep: string;
+  /** The option that pins what the lock survives. Absent if that is required already. */
+  readonly pin?: string;
+}
+
+type Row = Answer & { readonly id: QuestionId };
+
+interface TestResults {
+  readonly facts: TestFacts;
+  readonly runs: readonly ScoredRun[];
+  readonly answers: readonly Row[];
+  /** An error or a signal has ended the command. */
+  readonly isIncomplete: boolean;
+  /** Other machines make the other runs. */
+  readonly isPart: boolean;
+}
+
+const EXIT_ORDER = [EXIT.infrastructure, EXIT.violated, EXIT.unavailable, EXIT.inconclusive];
+const MORE_TIME = 'Give it more time with --for, or more machines with --shard.';
+
+const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
+  runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated') ? EXIT.violated : EXIT.unavailable;
+
+const unmetRequirements = ({ facts, answers, isPart }: TestResults): Objection[] =>
+  answers.flatMap(({ id, outcome, label, parts, runs }) => {
+    const isOpen = outcome === 'not-tested';
+    if (!facts.required.includes(id) || outcome === 'survives' || (isOpen && isPart)) return [];
+    return {
+      title: `${id} is required`,
+      text: `${id} is required, and its answer is "${label}": ${partsInWords(parts)}.`,
+      exitCode: isOpen ? EXIT.inconclusive : exitCodeOfFailures(runs),
+    };
+  });
+
+const workLeft = ({ unfinished, isOutOfTime, sweep: { requests, trials, tried, doubt, skipped } }: TestFacts): Objection[] => {
+  const ofSweep = requests === 0 ? 'the sweep' : tried < trials && `${plural(trials - tried, 'fault')} of the sweep`;
+  const left = [...unfinished, ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
+  if (left.length === 0) return [];
+  const text = isOutOfTime ? `The time ran out before ${list(left)}. ${MORE_TIME}` : `No answer for ${list(left)}. ${doubt ?? ''}`.trim();
+  return [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
+};
+
+const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']): string => {
+  if (skipped !== undefined) return `The sweep does not apply: ${skipped}.`;
+  if (requests === 0) return 'The sweep did not begin.';
+  return `The sweep tried ${tried === trials ? 'all' : `${tried} of`} ${plural(trials, 'fault')} at ${plural(requests, 'request')} of the lock.`;
+};
+
+/** A question that the lock has survived by chance would make the pinned test flaky. */
+const pinOf = ({ facts: { required, occasional }, answers, isPart }: TestResults): Pick<TestVerdict, 'pin'> => {
+  const isSteady = ({ outcome, runs }: Row): boolean =>
+    outcome === 'survives' && runs.every(({ status, result }) => status === 'passed' && !occasional.includes(result.scenario));
+  const pinned = answers.filter((row) => isSteady(row) || required.includes(row.id)).map(({ id }) => id);
+  return isPart || pinned.every((id) => required.includes(id)) ? {} : { pin: `--require ${pinned.join(',')}` };
+};
+
+/** What a green test does not promise. */
+const reservationsOf = ({ answers, runs, isPart }: TestResults): string[] => {
+  const ids = (fits: (row: Row) => boolean): string[] => answers.filter(fits).map(({ id }) => id);
+  const showing = (wanted: FailureClass): string[] => {
+    const shows = ({ failureClass }: ScoredRun): boolean => failureClass === wanted;
+    const outsideQuestions = runs.filter((run) => shows(run) && !answers.some((row) => row.runs.includes(run)));
+    return [...ids((row) => row.runs.some(shows)), ...scenariosOf(outsideQuestions)];
+  };
+  const all = {
+    'Ignored bugs': [
+      ...new Set(runs.flatMap(({ failureClass, mistakes }) => (failureClass === 'bug' ? mistakes.map(({ name }) => name) : []))),
+    ],
+    'Missing precautions': showing('precaution'),
+    Limits: showing('limit'),
+    'Does not apply': ids(({ doesNotApply }) => doesNotApply === true),
+    'Not tested': isPart ? [] : ids(({ outcome, doesNotApply }) => outcome === 'not-tested' && !doesNotApply),
+  };
+  return Object.entries(all).flatMap(([title, names]) => (names.length > 0 ? `${title}: ${names.join(', ')}` : []));
+};
+
+const headlineOf = (results: TestResults, exitCode: number): Headline => {
+  const { runs, answers, facts, isIncomplete, isPart } = results;
+  const failing = (wanted: FailureClass | undefined): ScoredRun[] =>
+    runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
+  const [bugs, unexplained, slow, unproved] = [failing('bug'), failing('cause-unknown'), failing('too-slow'), failing(undefined)];
+  const bugCount = new Set(bugs.flatMap(({ mistakes, index }) => (mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`)))
+    .size;
+  const unmet = answers.filter(({ id, outcome }) => facts.required.includes(id) && outcome !== 'survives' && outcome !== 'not-tested');
+  const harm = exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working';
+  const failures = [
+    bugs.length > 0 && `Your lock ${harm}: it has ${plural(bugCount, 'bug')}`,
+    unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
+    slow.length > 0 && `Your lock is too slow in ${plural(slow.length, 'run')}`,
+    unmet.length > 0 && `Your lock must survive ${list(unmet.map(({ id }) => id))}, and does not`,
+  ].filter(Boolean);
+  if (failures.length > 0) return { colour: 'red', parts: [failures.join('. ')] };
+  const reservations = reservationsOf(results);
+  if (exitCode === EXIT.asExpected) {
+    const sentences = [`Nothing to fix${isPart ? ' in this part' : ''}`, ...reservations];
+    if (reservations.length === 0 && !isPart) sentences.push(`Your lock survives all ${answers.length} questions`);
+    return { colour: 'green', parts: [sentences.join('. ')] };
+  }
+  const gap = isIncomplete ? 'not all runs could be made' : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
+  return { colour: 'yellow', parts: [`No full answer: no bug found so far${gap ? `, but ${gap}` : ''}`] };
+};
+
+export const testVerdictOf = (results: TestResults): TestVerdict => {
+  const { facts, runs, isIncomplete } = results;
+  const objections = [...unmetRequirements(results), ...(isIncomplete ? [] : workLeft(facts))];
+  const codeOf = (run: ScoredRun): number => {
+    if (run.status === 'passed') return EXIT.asExpected;
+    if (run.failureClass) return exitCodeOfFailures([run]);
+    return run.result.exitCode === EXIT.infrastructure ? EXIT.infrastructure : EXIT.inconclusive;
+  };
+  const codes = [...runs.map(codeOf), ...objections.map(({ exitCode }) => exitCode), ...(isIncomplete ? [EXIT.infrastructure] : [])];
+  const exitCode = EXIT_ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
+  const pin = exitCode === EXIT.asExpected && pinOf(results);
+  return { exitCode, headline: headlineOf(results, exitCode), objections, sweep: sweepInWords(facts.sweep), ...pin };
+};
+
+export const PIN_IN_WORDS = 'To fail when it no longer survives what it survives today, add:';
