@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import type { TestFacts } from '../../model/test-facts.ts';
-import type { RunResult } from '../../model/verdict.ts';
-import { documentSchema } from '../formats/document-schema.ts';
-import { renderGithub } from '../formats/github.ts';
-import { renderJson } from '../formats/json.ts';
-import { renderJunit } from '../formats/junit.ts';
-import { renderMarkdown } from '../formats/markdown.ts';
-import { mergeParts } from '../outcome/merge-parts.ts';
-import type { Reported } from '../report.ts';
-import { result } from '../result.fixture.ts';
-import { headlineInWords } from './headline.ts';
-import { scorecardOf } from './scorecard.ts';
+import type { TestFacts } from '../model/test-facts.ts';
+import type { RunResult } from '../model/verdict.ts';
+import { documentSchema } from './formats/document-schema.ts';
+import { renderGithub } from './formats/github.ts';
+import { renderJson } from './formats/json.ts';
+import { renderJunit } from './formats/junit.ts';
+import { renderMarkdown } from './formats/markdown.ts';
+import { mergeParts } from './outcome/merge-parts.ts';
+import type { Reported } from './report.ts';
+import { result } from './result.fixture.ts';
+import { headlineInWords } from './scorecard/headline.ts';
+import { scorecardOf } from './scorecard/scorecard.ts';
 
 const lock = 'python worker.py';
 const run = (scenario: string, more: Partial<RunResult>) =>
@@ -55,7 +55,11 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
 
   it(`ends with ${exitCode}, and every format agrees`, () => {
     expect(documentSchema.parse(JSON.parse(renderJson(reported))).answer?.exitCode).toBe(exitCode);
-    const isGreen = [!/<failure|<error/.test(renderJunit(reported)), !renderGithub(reported).includes('::error'), renderMarkdown(reported).startsWith('## ✅')];
+    const isGreen = [
+      !/<failure|<error/.test(renderJunit(reported)),
+      !renderGithub(reported).includes('::error'),
+      renderMarkdown(reported).startsWith('## ✅'),
+    ];
     expect(isGreen).toEqual(Array(3).fill(exitCode === 0));
   });
 });
