@@ -12,6 +12,6 @@ export const overlongInWords = ({ words, meantFor, injectAt, healedAt }: FaultSp
   const most = leastRemaining(timeout);
   const lasted = millis(Math.min(healedAt, until) - injectAt);
   return meantFor !== undefined && meantFor < most && lasted > most
-    ? `"${words}" was to last ${duration(meantFor)} and lasted ${duration(lasted)} on this machine, too long for a lock that ends after ${duration(timeout)} of silence`
+    ? `"${words}" was to last ${duration(meantFor)} and lasted ${duration(lasted)} on this machine, too long for a lock that ends after ${duration(timeout)} of silence. Run it again with --jobs 1`
     : undefined;
 };

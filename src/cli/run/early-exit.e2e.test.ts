@@ -33,7 +33,7 @@ it('is inconclusive, whatever was expected', async () => {
       verdict: 'inconclusive',
       // Where the kill was proved before the holder left, the checks say so too.
       doubts: expect.arrayContaining([
-        expect.stringMatching(/^Step "kill": c\d had to leave before any server had answered another contender\.$/),
+        expect.stringMatching(/^Step "kill": c\d had to leave before any server had answered another contender\. Try a longer --ttl/),
       ]),
     },
   ]);

@@ -135,7 +135,9 @@ describe('a run goes on', () => {
     expectRun(result, {
       verdict: 'inconclusive',
       exitCode: 3,
-      doubts: ['Step "stop": its fault stop-contender could not be injected: a fault names the contender c1, which is not there now.'],
+      doubts: [
+        'Step "stop": its fault stop-contender could not be injected: a fault names the contender c1, which is not there now. In a scenario file, check the order of the steps.',
+      ],
     });
   });
 });

@@ -154,7 +154,7 @@ stories:
     using command = inFolder({ 'mine.yaml': file }, 'run', 'mine.yaml', '--infra', 'local', '--retries', '0', '--json');
     const [run] = JSON.parse((await command.finished).stdout).runs;
     expect(run.verdict).toBe('inconclusive');
-    expect(run.doubts).toContain('Step "back": the key was not seen to be gone on redis-1, so its loss was not tested.');
+    expect(run.doubts.join(' ')).toContain('Step "back": the key was not seen to be gone on redis-1, so its loss was not tested.');
   });
 
   it('is described by list, which warns of a wrong name', async () => {

@@ -26,7 +26,7 @@ it('names a fault that lasted too long where a step was missed after it', async 
   expect(await checkHistory(bytesOf(story.finish()))).toMatchObject({
     verdict: 'inconclusive',
     doubts: [
-      '"cut c1" was to last 100 ms and lasted 802 ms on this machine, too long for a lock that ends after 1.0 s of silence.',
+      '"cut c1" was to last 100 ms and lasted 802 ms on this machine, too long for a lock that ends after 1.0 s of silence. Run it again with --jobs 1.',
       'Step "leaves": it did not come.',
     ],
   });

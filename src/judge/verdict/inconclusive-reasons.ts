@@ -20,7 +20,9 @@ export class InconclusiveReasons {
   readonly on: Handlers = {
     fault: ({ phase, step, detail }) => {
       if (phase === 'unproved' || phase === 'unhealed')
-        this.#reasons.push(`The fault of step "${step}" was not ${phase === 'unproved' ? 'proved' : 'healed'}: ${detail}.`);
+        this.#reasons.push(
+          `The fault of step "${step}" was not ${phase === 'unproved' ? 'proved' : 'healed'}: ${detail}. Run it again with --jobs 1.`,
+        );
     },
     milestone: (event, line) => {
       // The check of liveness judges a missed recovery.
@@ -28,7 +30,9 @@ export class InconclusiveReasons {
       this.#missed.push({ text: `Step "${event.step}": ${event.detail}.`, line, afterFault: this.#run.faults.all.length > 0 });
     },
     clock: ({ by }) =>
-      this.#reasons.push(`This machine's wall clock moved by ${duration(Math.abs(by))}: it was suspended, or its clock was set.`),
+      this.#reasons.push(
+        `This machine's wall clock moved by ${duration(Math.abs(by))}: it was suspended, or its clock was set. Run it again.`,
+      ),
   };
 
   /** Call it after the last line. */

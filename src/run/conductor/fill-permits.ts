@@ -43,6 +43,11 @@ export const fillPermits = async ({ story, contenders, watch, log, signal }: Fil
         (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && turns.blockersOf(event.writer, contract).length > 0,
         PATIENCE,
       );
-  } else log.milestone(ALL_PERMITS, 'missed', `the semaphore did not fill within ${duration(limit)}`);
+  } else
+    log.milestone(
+      ALL_PERMITS,
+      'missed',
+      `the semaphore did not fill within ${duration(limit)}. A self-driven program needs enough work to use all permits`,
+    );
   await setGates('open');
 };

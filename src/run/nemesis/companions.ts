@@ -74,7 +74,8 @@ export class Companions {
       this.#holder === holder && !this.#isHolderDead ? this.#names.filter((name) => !this.#isInside(name)) : [];
     const isFilled = (): boolean => outside().length === 0;
     if (!isFilled()) await unlessLate(watch.next(isFilled, FILL_LIMIT, signal), undefined, signal);
-    if (!isFilled()) log.milestone(step, 'missed', `${list(outside())} got no permit beside ${holder}, so the semaphore was not full`);
+    if (!isFilled())
+      log.milestone(step, 'missed', `${list(outside())} got no permit beside ${holder}, so the semaphore was not full. Check --permits`);
   }
 
   /** Lets them leave, and keeps them out until the next holder. */

@@ -157,7 +157,7 @@ export class HoldObserver {
     // If all others have used up their attempts, the checks judge what those showed.
     if (hold === undefined || hold.end === 'left' || this.#allOthersFinished) return undefined;
     if ([hold.overlapped, hold.exits, hold.answered].some((names) => includesAwaited(names, until))) return undefined;
-    return `${holder} had to leave before any server had answered ${awaitedContender(until) ?? 'another contender'}`;
+    return `${holder} had to leave before any server had answered ${awaitedContender(until) ?? 'another contender'}. Try a longer --ttl, or raise \`atMost\` in a scenario file`;
   }
 }
 

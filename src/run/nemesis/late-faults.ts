@@ -11,5 +11,7 @@ export const whyLate = ({ landsWithin }: Step, { type, writer, at }: HistoryEven
   const asked = type === 'enter' ? turns.held.findLast(({ asker, entered }) => asker === writer && entered.at === at)?.asked : undefined;
   const delay = millis(landedAt - (asked?.at ?? at));
   const moment = asked ? `${writer} had asked for the lock` : 'its event';
-  return delay > landsWithin ? `its fault landed ${duration(delay)} after ${moment}, and the limit is ${duration(landsWithin)}` : undefined;
+  return delay > landsWithin
+    ? `its fault landed ${duration(delay)} after ${moment}, and had to land within ${duration(landsWithin)}. Run it again with --jobs 1, and let a program print \`enter\` right after its grant`
+    : undefined;
 };

@@ -171,7 +171,7 @@ describe('a fault', () => {
 
   it.each([
     [50, []],
-    [110, [expect.stringMatching(/^its fault landed 11\d ms after c\d had asked for the lock, and the limit is 100 ms$/)]],
+    [110, [expect.stringMatching(/^its fault landed 11\d ms after c\d had asked for the lock, and had to land within 100 ms\. Run/)]],
   ])('that lands %i ms after its event is compared with `landsWithin`', async (delay, missed) => {
     play = new Play();
     const { contenders } = play;

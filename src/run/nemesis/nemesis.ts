@@ -249,7 +249,11 @@ export class Nemesis {
       return { kind: 'begins' };
     }
     const key = step.when.on === 'key' ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}` : '';
-    log.milestone(step.name, 'missed', `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms${key}`);
+    log.milestone(
+      step.name,
+      'missed',
+      `the moment of step "${step.name}" did not come within ${step.limit ?? DEFAULT_LIMIT} ms${key}. Run it again with --jobs 1; in a scenario file, check \`when\` or raise \`limit\``,
+    );
     // On a busy machine, a key may come and go between two looks. That says nothing about the lock.
     const isKeyOverlooked = step.when.on === 'key' && wasGranted;
     if (step.leftOut !== undefined && !isKeyOverlooked) throw new UsageError(step.leftOut);
@@ -298,7 +302,11 @@ export class Nemesis {
     const observed = await cluster.observe(key);
     const keeping = [...new Set(nodes)].filter((node) => observed[node] !== null);
     if (keeping.length > 0)
-      log.milestone(name, 'missed', `the key was not seen to be gone on ${list(keeping)}, so its loss was not tested`);
+      log.milestone(
+        name,
+        'missed',
+        `the key was not seen to be gone on ${list(keeping)}, so its loss was not tested. Run it again with --jobs 1, and without other writes of your program`,
+      );
     return true;
   }
 
@@ -343,7 +351,11 @@ export class Nemesis {
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof InfrastructureError)) throw error;
-      log.milestone(step, 'missed', `its fault ${checked.kind} could not be injected: ${error.message}`);
+      log.milestone(
+        step,
+        'missed',
+        `its fault ${checked.kind} could not be injected: ${error.message}. In a scenario file, check the order of the steps`,
+      );
       return undefined;
     }
   }

@@ -88,6 +88,8 @@ export class BlockingKeys {
     if (this.#shown === 'endless') return undefined;
     if (at < this.endAfter(this.#diedAt)) return 'a contender that died may have left its key until then';
     const mayBeOrphaned = this.#shown === 'session' && at < this.endAfter(this.#orphanedAt);
-    return mayBeOrphaned ? 'a session that a fault had orphaned may have kept the lock until then' : undefined;
+    return mayBeOrphaned
+      ? 'a session that a fault had orphaned may have kept the lock until then. In a scenario file, raise `recovery.within`'
+      : undefined;
   }
 }

@@ -9,8 +9,9 @@ import type { EventOf } from '../../../model/event.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 
-const SILENCE = 'most attempts were not answered in time, by servers without a fault';
-const STARVATION = 'this machine was too busy to pass the requests on in time';
+const SILENCE =
+  "most attempts were not answered in time, by servers without a fault. Run it again with --jobs 1, or raise the lock's timeout";
+const STARVATION = 'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
 
 /** The end of an attempt or a request. */
 interface Sample {

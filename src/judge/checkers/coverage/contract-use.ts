@@ -22,7 +22,7 @@ export class ContractUse {
   get missing(): string[] {
     const { permits, readWrite } = this.#run.contract;
     if (!this.#hadReader && !this.#hadWriter) return [];
-    if (permits && !this.#wasFull) return [`The ${permits} permits were never all taken, so their limit was not tested.`];
+    if (permits && !this.#wasFull) return [`The ${permits} permits were never all taken, so their limit was not tested. Check --permits.`];
     if (!readWrite || (this.#hadReader && this.#hadWriter)) return [];
     return this.#hadReader
       ? ['Only readers entered, so nothing was tested. A program writes unless LOCK_SHARED is set.']

@@ -53,3 +53,6 @@ export const gapAt = (lines: readonly number[], text: string): Finding => ({
 
 export const hasFailed = (results: readonly CheckResult[], check: CheckName): boolean =>
   results.some(({ name, verdict }) => name === check && verdict === 'fail');
+
+/** The remedy for a fault that came while the lock was free. */
+export const AIM_AT_A_HOLDER = 'In a scenario file, aim it at a holder with `when: { on: event, type: enter }`.';

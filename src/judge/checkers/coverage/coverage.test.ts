@@ -149,7 +149,7 @@ describe('coverage', () => {
       return runChecker(Coverage, story.line('c1', { type: 'exit', op: 1, key: KEY, lost: true }).finish(), begin);
     };
     expect(works(1_000).findings.map(({ text }) => text)).toEqual([
-      'c1 had to stop its work after 1.0 s: its lock said that it had lost lock:orders, and still had it. So no work outlasted a lease.',
+      'c1 had to stop its work after 1.0 s: its lock said that it had lost lock:orders, and still had it. So no work outlasted a lease. Check how the lock renews its lease.',
     ]);
     // Who does not renew its lease has to leave when it ends.
     expect(works(2_700).verdict).toBe('pass');
@@ -188,7 +188,7 @@ describe('coverage', () => {
       const result = working(true)(outlived());
       expect(result).toMatchObject({ verdict: 'inconclusive', values: { lostUnmet: 1 } });
       expect(result.findings.map(({ text }) => text)).toEqual([
-        'c1 worked for 5.0 s, and its lease of lock:orders had ended 2.0 s before: nothing renewed it, and only luck kept everybody else out.',
+        'c1 worked for 5.0 s, and its lease of lock:orders had ended 2.0 s before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.',
       ]);
     });
 
@@ -207,7 +207,7 @@ describe('coverage', () => {
         return story.line('c1', { type: 'exit', op: 1, key: KEY, leaseEnd: story.now - nanos(late) }).turn('c2');
       };
       expect(working(true)(attemptBegunLate(200)).findings.map(({ text }) => text)).toEqual([
-        'c1 worked for 3.3 s, and its lease of lock:orders had ended at least 201 ms before: nothing renewed it, and only luck kept everybody else out.',
+        'c1 worked for 3.3 s, and its lease of lock:orders had ended at least 201 ms before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.',
       ]);
       expect(working(true)(attemptBegunLate(-200)).verdict).toBe('pass');
     });
@@ -243,7 +243,7 @@ describe('coverage', () => {
       const result = checkLoss(losing().exitAndRelease('c1').turn('c2'));
       expect(result).toMatchObject({ verdict: 'inconclusive', values: { lostUnmet: 1 } });
       expect(result.findings.map(({ text }) => text)).toEqual([
-        'c1 lost lock:orders while its lease ran: its key was gone from redis-1. It was inside for another 2.0 s, and only luck kept everybody else out.',
+        'c1 lost lock:orders while its lease ran: its key was gone from redis-1. It was inside for another 2.0 s, and only luck kept everybody else out. Treat it as an overlap.',
       ]);
     });
 

@@ -73,7 +73,11 @@ describe("a fault on one contender's own link", () => {
     expect(one.judged(turns(asks(story, 'c1')))).toMatchObject({
       verdict: 'inconclusive',
       values: { met: 0 },
-      findings: [{ text: '"cut c1>redis-1" met no live lock: c1 neither held nor asked for it.' }],
+      findings: [
+        {
+          text: '"cut c1>redis-1" met no live lock: c1 neither held nor asked for it. In a scenario file, aim it at a holder with `when: { on: event, type: enter }`.',
+        },
+      ],
     });
   });
 
@@ -107,7 +111,11 @@ describe('a fault that takes away the only server', () => {
     expect(result).toMatchObject({
       verdict: 'inconclusive',
       values: { met: 1 },
-      findings: [{ text: 'After "kill redis-1" no other contender reached a server while c1 held the lock, so the fault tested nothing.' }],
+      findings: [
+        {
+          text: 'After "kill redis-1" no other contender reached a server while c1 held the lock, so the fault tested nothing. Try a longer --ttl, or `detain` in a scenario file.',
+        },
+      ],
     });
   });
 

@@ -7,6 +7,7 @@ import { processOf } from '../../../model/life.ts';
 import { list } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import type { Nanos } from '../../../model/time.ts';
+import { AIM_AT_A_HOLDER } from './coverage-rule.ts';
 import { NewWork } from './new-work.ts';
 import type { AnsweredRival } from './service-keys.ts';
 
@@ -115,13 +116,14 @@ export class FaultOnWork {
   /** In words; undefined if the fault has tested the lock. An unproved fault is reported elsewhere. */
   get whyUntested(): string | undefined {
     const { words, provedAt } = this.fault;
-    if (this.#unstarted.length > 0) return `"${words}" met nobody at work: ${list(this.#unstarted)} had not been let in yet.`;
-    if (!this.met) return `"${words}" met nobody at work.`;
+    if (this.#unstarted.length > 0)
+      return `"${words}" met nobody at work: ${list(this.#unstarted)} had not been let in yet. ${AIM_AT_A_HOLDER}`;
+    if (!this.met) return `"${words}" met nobody at work. ${AIM_AT_A_HOLDER}`;
     if (this.#mayLoseUnseen)
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
     if (this.#isOutage || this.#isTested || !Number.isFinite(provedAt)) return undefined;
     if (this.#needsRival)
-      return `After "${words}" no other copy was refused a key that was held, so nothing shows whether its holder kept it.`;
-    return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short?`;
+      return `After "${words}" no other copy was refused a key that was held, so nothing shows whether its holder kept it. Add a --load that asks for the same key each time, or use a longer lease.`;
+    return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short? Let a job last about 10 s.`;
   }
 }

@@ -20,7 +20,7 @@ export const whyLateGrantIsUntested = ({ entries, faults, traffic, lock: { lease
   for (const { by, at, connection, reply } of withheld) {
     const closed = traffic.connectionsOf(by, at, NEVER).find((one) => one.connection === connection && one.state === 'closed');
     if (!reply && closed && closed.at - at > lease)
-      return `${by} gave up waiting for its grant after ${span(at, closed.at)}, before a rival had the key. That is longer than its lease, so nothing shows whether it would use a late grant.`;
+      return `${by} gave up waiting for its grant after ${span(at, closed.at)}, before a rival had the key. That is longer than its lease, so nothing shows whether it would use a late grant. Run it again, or give the client a timeout below the lease.`;
   }
   return undefined;
 };

@@ -17,7 +17,16 @@ import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import { Contention } from './contention.ts';
 import { ContractUse } from './contract-use.ts';
-import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, gapAt, hasFailed, mustMeet } from './coverage-rule.ts';
+import {
+  AIM_AT_A_HOLDER,
+  type Assessment,
+  type CoverageRule,
+  type FaultCoverage,
+  type FaultOutcome,
+  gapAt,
+  hasFailed,
+  mustMeet,
+} from './coverage-rule.ts';
 import { FaultOnLock } from './fault-on-lock.ts';
 import { OutlivedLeases } from './outlived-leases.ts';
 import { SharedReads } from './shared-reads.ts';
@@ -158,7 +167,9 @@ export class LockCoverage implements CoverageRule {
     const early = this.#unreadyServers.releasedEarly(fault);
     if (early !== undefined) return unreadyInWords(fault.words, early);
     const during = unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';
-    return tested ? undefined : `After "${fault.words}" no other contender reached a server ${during}, so the fault tested nothing.`;
+    return tested
+      ? undefined
+      : `After "${fault.words}" no other contender reached a server ${during}, so the fault tested nothing. Try a longer --ttl, or \`detain\` in a scenario file.`;
   }
 
   #whyUncontended(): string | undefined {
@@ -167,11 +178,13 @@ export class LockCoverage implements CoverageRule {
     if (this.#attempts === 0 && all.length > 0) {
       const lastHolders = new Map(all.map(({ key, contender }) => [key, contender]));
       const isShared = all.some(({ key, contender }) => lastHolders.get(key) !== contender);
-      return isShared ? undefined : 'No two contenders ever had the same lock';
+      return isShared ? undefined : 'No two contenders ever had the same lock, so nothing was tested. Let them use one key.';
     }
-    if (grants.length === 0) return 'Nobody was ever granted the lock';
+    if (grants.length === 0)
+      return "Nobody was ever granted the lock, so nothing was tested. Run `baseline`, and read `logs` in the run's folder.";
     if (this.#contended > 0 || [...this.#faults.values()].some(({ leftInTime }) => leftInTime)) return undefined;
-    return this.#compares ? 'No two ever changed the same' : 'Nobody ever wanted the lock while another was inside';
+    const reason = this.#compares ? 'No two ever changed the same' : 'Nobody ever wanted the lock while another was inside';
+    return `${reason}, so nothing was tested. Try more --contenders, or a longer \`hold\` in a scenario file.`;
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
@@ -186,7 +199,7 @@ export class LockCoverage implements CoverageRule {
       gaps: [
         ...losses,
         ...(isAvailable ? this.#contractUse.missing : []),
-        ...(uncontended ? [`${uncontended}, so nothing was tested.`] : []),
+        ...(uncontended ? [uncontended] : []),
         ...faults.gaps,
         ...(isAvailable ? faults.neverInjected : []),
       ],
@@ -203,7 +216,7 @@ export class LockCoverage implements CoverageRule {
 }
 
 const unmetInWords = (fault: string, bystanders: readonly string[]): string =>
-  `"${fault}" met no live lock${bystanders.length > 0 ? `: ${list(bystanders)} neither held nor asked for it` : ''}.`;
+  `"${fault}" met no live lock${bystanders.length > 0 ? `: ${list(bystanders)} neither held nor asked for it` : ''}. ${AIM_AT_A_HOLDER}`;
 
 const unreadyInWords = (fault: string, holder: string): string =>
   `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;

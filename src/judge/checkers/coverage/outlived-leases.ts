@@ -51,7 +51,7 @@ export class OutlivedLeases {
     const [end, left] = late;
     this.#findings.add({
       check: 'coverage',
-      text: `${contender} worked for ${span(enterAt, left)}, and its lease of ${key} had ended ${atLeast}${span(end, left)} before: nothing renewed it, and only luck kept everybody else out.`,
+      text: `${contender} worked for ${span(enterAt, left)}, and its lease of ${key} had ended ${atLeast}${span(end, left)} before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.`,
       key,
       contenders: [contender],
       from: end,
@@ -65,7 +65,7 @@ export class OutlivedLeases {
   #stoppedEarly({ contender, key, enterAt, endAt, enterLine }: Hold, line: number): void {
     this.#findings.add({
       check: 'coverage',
-      text: `${contender} had to stop its work after ${span(enterAt, endAt)}: its lock said that it had lost ${key}, and still had it. So no work outlasted a lease.`,
+      text: `${contender} had to stop its work after ${span(enterAt, endAt)}: its lock said that it had lost ${key}, and still had it. So no work outlasted a lease. Check how the lock renews its lease.`,
       key,
       contenders: [contender],
       from: enterAt,

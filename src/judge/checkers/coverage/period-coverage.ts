@@ -70,9 +70,11 @@ export class PeriodCoverage implements CoverageRule {
     const gaps: Gap[] = [];
     if (!hasFinished) gaps.push('No job was finished, so nothing was tested.');
     else if (needsRival && contendedPeriods === 0)
-      gaps.push('No second copy was seen to ask for work that had begun, so nothing was tested.');
+      gaps.push('No second copy was seen to ask for work that had begun, so nothing was tested. Check that every copy has the timer.');
     if (needsRival && this.#lostPeriod.isUntested)
-      gaps.push('The period ended before a copy asked the new primary for its work, so the failover tested nothing.');
+      gaps.push(
+        'The period ended before a copy asked the new primary for its work, so the failover tested nothing. Give --once-per a longer period, and delay your timer by TIMER_OFFSET_MS.',
+      );
     return {
       measured: { what: 'periods in which a second copy asked', value: `${contendedPeriods}, with ${plural(holds.all.length, 'job')}` },
       values: { grants: holds.all.length, attempts: begin.work ? null : this.#attempts, contended: contendedPeriods },

@@ -40,7 +40,7 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   const how = loss.promoted
     ? `${list(loss.without)} had become the primary without its key`
     : `its key was gone from ${list(loss.without)}`;
-  const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(loss.at, certainAt)}, and only luck kept everybody else out.`;
+  const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
   return { ...findingOf(hold, loss, text), loss: { ...loss, hold, grant, leaseEnd: leaseEndAt(grant, loss.at) } };
 };
 
@@ -67,14 +67,15 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   const isShared = loss?.entry !== undefined && !hasOneHolder(run.contract);
   if (!loss || isRelease || isShared || loss.at + ROUND_TRIP >= certainAt) return undefined;
   if (!run.begin.witness) {
-    const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out.`;
+    const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
     return findingOf(hold, loss, text);
   }
   const grantedAt = leaseOf(hold, run)?.grantedAt ?? enterAt;
   const hasRunOut = loss.how === 'expired' || loss.how === 'lapsed';
   const text = `${contender} held ${key} for ${span(grantedAt, certainAt)}, and ${hasRunOut ? 'its lease ended' : 'its key was gone'} after ${span(grantedAt, loss.at)}. Only luck kept everybody else out.`;
   const why = hasRunOut ? pauseBehindOverrun(hold, run) : undefined;
-  return { ...findingOf(hold, loss, text), ...(why !== undefined && { counts: false, why }) };
+  if (why !== undefined) return { ...findingOf(hold, loss, text), counts: false, why };
+  return findingOf(hold, loss, `${text} ${hasRunOut ? 'Renew the lease, or make it longer.' : 'Treat it as an overlap.'}`);
 };
 
 /** For self-driven programs. An overlap that counts makes these findings superfluous, and so does a run that allows one. */

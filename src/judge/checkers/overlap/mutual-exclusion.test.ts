@@ -223,7 +223,7 @@ describe('mutual-exclusion', () => {
       verdict: 'inconclusive',
       findings: [
         {
-          why: '"cut c1" was to last 100 ms and lasted 902 ms on this machine, too long for a lock that ends after 1.0 s of silence',
+          why: '"cut c1" was to last 100 ms and lasted 902 ms on this machine, too long for a lock that ends after 1.0 s of silence. Run it again with --jobs 1',
         },
       ],
     });
@@ -286,7 +286,8 @@ describe('mutual-exclusion', () => {
       const before = story.now;
       const result = outstays(stands(story, forMillis, more), before);
       expect(result.verdict).toBe(verdict);
-      if (verdict === 'inconclusive') expect(result.findings[0]?.why).toBe('the machine was too slow: c1 did not run for 600 ms');
+      if (verdict === 'inconclusive')
+        expect(result.findings[0]?.why).toBe('the machine was too slow: c1 did not run for 600 ms. Run it again with --jobs 1');
     });
 
     it('counts where its renewal died, and not where the machine kept it from renewing', () => {
@@ -314,7 +315,7 @@ describe('mutual-exclusion', () => {
         );
       const result = repeated(start());
       expect(result.verdict).toBe('inconclusive');
-      expect(result.findings[0]?.why).toBe('the test kept c1 inside until its lease was over');
+      expect(result.findings[0]?.why).toBe('the test kept c1 inside until its lease was over. Try a longer --ttl, or --jobs 1');
       expect(repeated(start().extend('c1')).verdict).toBe('fail');
       expect(repeated(new HistoryBuilder({ allGaps: true, renewed: true }).acquireAndEnter('c1')).verdict).toBe('fail');
     });

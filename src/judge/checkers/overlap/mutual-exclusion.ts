@@ -138,9 +138,9 @@ export class MutualExclusion implements Checker {
           return 'it is so short that a late line could explain it';
         return holds.some(hasDied)
           ? 'it lies between the last certain moment of a dead holder and its recorded death'
-          : 'one of them had left by itself, nobody knows when';
+          : 'one of them had left by itself, nobody knows when. Let the program print `lost` and wait for its line';
       case 'undetermined':
-        return 'the history does not show exactly when the lock was granted, or when its lease ended';
+        return 'the history does not show exactly when the lock was granted, or when its lease ended. If no fault explains that, check that the lock takes no error for a grant';
       case 'overrun':
         return this.#overrunExpected ? undefined : excuseOfOverrun(...holds, this.#run);
       default:

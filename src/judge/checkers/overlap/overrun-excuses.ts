@@ -32,7 +32,7 @@ export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): stri
   if (run.lock.evidence === 'self-driven' || metFault(earlier, run)) return undefined;
   // A hold ends when its holder reports the loss.
   if (earlier.lossReported && earlier.certainAt - Math.max(earlier.enterAt, later.enterAt) < OUTPUT_DELAY)
-    return `${earlier.contender} had just said that it had lost the lock`;
+    return `${earlier.contender} had just said that it had lost the lock. Report the loss some time before the lease can end`;
   const overrun = overrunOf(earlier, later, run);
   return slowMachine(overrun, run) ?? detention(overrun, run) ?? unrecordedPause(overrun, run);
 };
@@ -68,7 +68,7 @@ const slowMachine = ({ hold: { contender }, leaseStart, leaseEnd, until }: Overr
   const missedRenewal =
     renews(run) && lease !== undefined && run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
   return idle > 0 && (idle + SHORTEST_GAP >= enough || missedRenewal)
-    ? `the machine was too slow: ${contender} did not run for ${duration(millis(idle))}`
+    ? `the machine was too slow: ${contender} did not run for ${duration(millis(idle))}. Run it again with --jobs 1`
     : undefined;
 };
 
@@ -79,7 +79,7 @@ const detention = ({ hold, leaseStart, leaseEnd, until }: Overrun, run: RunState
   const length = detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
   const endsUnrenewed = !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
   return endsUnrenewed && length > 0 && length + SHORTEST_GAP >= until - leaseEnd
-    ? `the test kept ${hold.contender} inside until its lease was over`
+    ? `the test kept ${hold.contender} inside until its lease was over. Try a longer --ttl, or --jobs 1`
     : undefined;
 };
 
@@ -93,5 +93,5 @@ const unrecordedPause = ({ hold, leaseEnd, until }: Overrun, { begin, turns }: R
   const isExtended = turns.all.some(({ asker, isExtendedOnDemand }) => isExtendedOnDemand && asker === hold.contender);
   return isExtended || (hold.grant?.releaseConfirmedAt ?? until) < until
     ? undefined
-    : 'nothing was done to the holder: the machine was too slow, or hold is longer than the ttl';
+    : 'nothing was done to the holder: the machine was too slow, or hold is longer than the ttl. Run it again with --jobs 1';
 };

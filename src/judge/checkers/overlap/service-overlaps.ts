@@ -65,7 +65,9 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   const idle = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
   const hasMissedRenewal = (lease.renewals.length > 0 || run.lock.renews) && idle > renewalInterval(run.lock.lease ?? 0);
   const isEnough = idle > 0 && (idle + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
-  return isEnough ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow` : undefined;
+  return isEnough
+    ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
+    : undefined;
 };
 
 /** Why an overrun does not count; undefined if it counts. A fault that held the holder up is what the scenario tests. */

@@ -239,7 +239,7 @@ export class LedgerCheck implements Checker {
       contenders: [contender],
       lines: [line, okLine],
       counts: this.#ownsData,
-      ...(!this.#ownsData && { why: 'no lock can prevent that' }),
+      ...(!this.#ownsData && { why: 'no lock can prevent that. Run it again' }),
     });
   }
 

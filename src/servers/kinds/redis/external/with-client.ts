@@ -9,7 +9,7 @@ import type { ExternalServer } from './external-server.ts';
 const LIMIT: Millis = 5_000;
 
 const ADVICE: readonly (readonly [when: RegExp, advice: string])[] = [
-  [/^NOPERM/, 'docs/your-own-servers.md has the rights that a run needs.'],
+  [/^NOPERM/, 'Grant what is missing with ACL SETUSER: +COMMAND for a command, or ~redlock-chaos-* for the keys.'],
   [/^(NOAUTH|WRONGPASS)/, 'Add user and password: redis://user:password@host:port.'],
   [/certificate/, 'Set NODE_EXTRA_CA_CERTS to the certificate file of your authority.'],
   [/^[A-Z]+ /, 'This is the answer of the server.'],
