@@ -1,8 +1,7 @@
 /** The groups of a scorecard, as data: every report shows the same groups in the same order. */
 
-import { isReplicatedQuorum } from '../../history/quorum.ts';
-import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { duration } from '../../model/phrases.ts';
+import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import type { Colour, VerdictWord } from '../outcome/verdict-in-words.ts';
 import { type FailureClass, hasFailed, type ScoredRun } from './scored-run.ts';
@@ -48,19 +47,9 @@ const passedAs =
   (run: ScoredRun): boolean =>
     run.status === 'passed' && run.word === word;
 
-/** `etcd-single` is one server of a consensus system. */
-const isConsensus = ({ result: { topology } }: ScoredRun): boolean => isReplicatedQuorum({ topology: topology.replace('-single', '') });
-
-/** No server can keep a holder from outstaying its lease. */
-const isOverrun = ({ result }: ScoredRun): boolean => decisiveOverlap(result.checks)?.class === 'overrun';
-
 /** A fencing token helps against two holders, and not where no contender gets the lock. */
-const fencingAdvice = (runs: readonly ScoredRun[]): string | undefined => {
-  const unsafe = runs.filter(({ word }) => word === 'NOT SAFE');
-  if (unsafe.length === 0) return undefined;
-  const alternative = unsafe.some(isConsensus) || unsafe.every(isOverrun) ? '' : ', or a lock on a consensus system';
-  return `Where no lock of this kind is safe, use a fencing token that the resource checks${alternative}.`;
-};
+const adviceOnLimits = (runs: readonly ScoredRun[]): string | undefined =>
+  fencingAdvice(runs.filter(({ word }) => word === 'NOT SAFE').map(({ result }) => result));
 
 /** How near the holds of a service came to the end of their lease, in runs without faults. */
 const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
@@ -133,7 +122,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     colour: 'yellow',
     needsAction: false,
     meaning: LIMIT_IN_WORDS,
-    advice: fencingAdvice,
+    advice: adviceOnLimits,
     fits: failedAs('limit'),
   },
   {

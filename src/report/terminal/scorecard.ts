@@ -155,7 +155,7 @@ const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style
     ...groups.flatMap(({ advice }) => advice ?? []),
     ...(hasNoRemedy ? [`Which lock to use: ${style.page('which-lock.md')}`] : []),
     ...(offersBaseline && (hasNoRemedy || has('precautions') || has('cause-unknown')) && !hasOnlyLimits(groups)
-      ? [`How to accept known failures, so that the exit code is 0: ${style.page('ci.md')}`]
+      ? ["To accept a failure that a fault causes, add --accept 'SCENARIO: YOUR REASON'."]
       : []),
   ];
 };

@@ -103,6 +103,8 @@ describe('the report of a failover', () => {
          redis-6 went down at 1.10 s.
          redis-7 became the primary without the key, and gave the lock to c3 at 3.40 s.
          The test data is wrong now: 1 update was lost.
+         Where no lock of this kind is safe, use a fencing token that the resource checks, or a lock on a
+         consensus system.
          Which lock to use instead: docs/which-lock.md
 
          Verdict  KNOWN UNSAFE: a weakness of locks on Sentinel (violated, as expected: exit 0)
@@ -155,6 +157,9 @@ describe('the report of a failover', () => {
          redis-7 became the primary without the key, and gave the
          lock to c3 at 3.40 s.
          The test data is wrong now: 1 update was lost.
+         Where no lock of this kind is safe, use a fencing token
+         that the resource checks, or a lock on a consensus
+         system.
          Which lock to use instead: docs/which-lock.md
 
          Verdict  KNOWN UNSAFE:

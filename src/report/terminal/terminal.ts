@@ -4,6 +4,7 @@ import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { Phase, RunResult } from '../../model/verdict.ts';
+import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import { hitsLimit, isKnownBroken, VERDICT_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
@@ -84,7 +85,10 @@ const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
   if (!['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) || result.lock === '' || isKnownBroken(result) || result.causeUnknown)
     return [];
   const hasAdvice = isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
-  return hasAdvice ? [] : [`Which lock to use instead: ${style.page('which-lock.md')}`];
+  if (hasAdvice) return [];
+  const isLimit = hitsLimit(result) || verdictWord(result) === 'KNOWN UNSAFE';
+  const remedy = isLimit && decisiveOverlap(result.checks) ? fencingAdvice([result]) : undefined;
+  return [...(remedy ? [remedy] : []), `Which lock to use instead: ${style.page('which-lock.md')}`];
 };
 
 /** WHY already says what was seen, so only a mistake with a known cause is added. The mistakes of built-in locks need no advice. */

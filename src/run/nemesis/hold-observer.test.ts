@@ -44,7 +44,7 @@ it('stays until another has left, or the one that is waited for', () => {
 
 it('says that nothing was tested if the holder was released before any server had answered another contender', () => {
   const killed = (story: HistoryBuilder): HistoryBuilder => story.refused('c2').fault('kill', 'inject').fault('kill', 'proved');
-  const vain = 'c1 had to leave before any server had answered another contender';
+  const vain = 'c1 had to leave before any server had answered another contender. Try a longer --ttl, or raise `atMost` in a scenario file';
   expect(after((story) => goesOn(noConnection(killed(story), 'c2'))).whyUntested('c1', ANOTHER)).toBe(vain);
   expect(after((story) => goesOn(killed(story)).turn('c2')).whyUntested('c1', ANOTHER)).toBe(vain);
   // Also where it is looked at so late that it wants the lock again.
