@@ -54,7 +54,7 @@ describe('a whole history', () => {
     expect(await check(events)).toMatchObject({
       verdict: 'inconclusive',
       exitCode: 3,
-      doubts: ["This machine's wall clock moved by 3.0 s: it was suspended, or its clock was set."],
+      doubts: ["This machine's wall clock moved by 3.0 s: it was suspended, or its clock was set. Run it again."],
     });
   });
 
