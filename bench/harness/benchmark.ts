@@ -9,6 +9,7 @@ import type { Worker } from './build-worker.ts';
 import { type Observation, observeHunt, observeRun } from './observation.ts';
 import { identifyBuild, invoke, ROOT } from './product.ts';
 import { type Command, type FindResult, type Result, readResults, storeResult } from './results.ts';
+import { serverArguments } from './servers.ts';
 
 export interface SharedFlags {
   readonly for: string;
@@ -72,6 +73,8 @@ export interface Measurement {
   readonly on: string;
   readonly worker: Worker;
   readonly variants: readonly string[];
+  /** What the lock promises or needs, such as `--permits 2`. */
+  readonly lockOptions?: readonly string[];
   readonly scenarios?: string | undefined;
   /** A hunt ends once it has written a find with one of these causes. */
   readonly until?: readonly string[];
@@ -103,22 +106,22 @@ export class Benchmark {
 
   /** Reuses a stored result with the same options and worker, even from another build. */
   async measure(measurement: Measurement): Promise<Result> {
-    const { subject, command, on, worker, variants, until = [] } = measurement;
+    const { subject, command, on, worker, variants, lockOptions = [], until = [] } = measurement;
     const { again, parallel } = this.#flags;
     const options = this.#optionsOf(measurement);
     const stored = again ? undefined : this.results()(subject, command);
-    if (stored && !stored.error && isDeepStrictEqual([stored.options, stored.on, stored.worker], [options, on, worker.digest]))
-      return stored;
+    const before = stored && [stored.options, stored.on, stored.lockOptions ?? [], stored.worker];
+    if (stored && !stored.error && isDeepStrictEqual(before, [options, on, lockOptions, worker.digest])) return stored;
     const [build, start] = [identifyBuild(), performance.now()];
     const printed = await invoke({
-      args: [command, ...options, '--on', on, '--json', '--', worker.path, ...variants],
+      args: [command, ...options, ...serverArguments(on), ...lockOptions, '--json', '--', worker.path, ...variants],
       folder: this.runFolder(measurement),
       hasSeenEnough: (progress) => until.some((cause) => progress.includes(`${cause}: wrote `)),
       signal: interruption.signal,
     });
     const took = Math.round(performance.now() - start);
     const method = { options, on, worker: worker.digest, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };
-    const result: Result = { subject, command, ...method, took, ...observe(command, printed) };
+    const result: Result = { subject, command, ...method, lockOptions, took, ...observe(command, printed) };
     storeResult(join(this.folder, 'results.jsonl'), result);
     const causes = [...new Set(result.finds.map(({ cause }) => cause))].join(', ') || 'no find';
     console.log(`${subject}, ${command}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`);

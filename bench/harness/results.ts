@@ -9,9 +9,11 @@ export interface Result extends Observation {
   /** A bug or a row, with the library's version. */
   readonly subject: string;
   readonly command: Command;
-  /** The arguments between the command and `--on`. */
+  /** The arguments between the command and the servers. */
   readonly options: readonly string[];
   readonly on: string;
+  /** The arguments after the servers. */
+  readonly lockOptions?: readonly string[];
   /** The digest of the worker. */
   readonly worker: string;
   /** The commit of redlock-chaos. */

@@ -15,13 +15,18 @@ const schema = z.strictObject({
   bug: z.string(),
   /** The names under which the bug counts as found. They follow from the library's source, never from a run. */
   causes: z.array(z.enum([...Object.keys(BREACHES), ...Object.keys(PRECAUTIONS)])).min(1),
+  /** A value of `--on`, or a server of `harness/servers.ts`. */
   on: z.string(),
+  /** What the lock promises or needs, such as `--permits 2`. */
+  options: z.array(z.string()).default([]),
   /** The command to try first. */
   first: z.enum(['hunt', 'run']).default('hunt'),
   buggy: z.string(),
   fixed: z.string().optional(),
   /** The worker's arguments. */
   variants: z.array(z.string()).default([]),
+  /** The control's arguments, if they differ. Without a fix, they select a workaround in the buggy version. */
+  controlVariants: z.array(z.string()).optional(),
   worker: recipeSchema,
   /** Only if the fixed version needs other sources or packages. */
   fixedWorker: recipeSchema.optional(),

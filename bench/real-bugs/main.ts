@@ -5,17 +5,29 @@ import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } fr
 import { buildWorker } from '../harness/build-worker.ts';
 import { ROOT } from '../harness/product.ts';
 import { type Bug, readBugs } from './bugs.ts';
-import { commandsOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
+import { commandsOf, controlOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
 import { renderResults, withResults } from './tables.ts';
 
 interface Flags extends SharedFlags {
   readonly firstOnly?: true;
+  readonly control: boolean;
   readonly missed?: true;
 }
 
-const versionsOf = (bug: Bug) => {
-  const built = (recipe: Bug['worker'], version: string) => ({ subject: subjectOf(bug, version), worker: buildWorker(recipe, version) });
-  return { bug, buggy: built(bug.worker, bug.buggy), fixed: bug.fixed && built(bug.fixedWorker ?? bug.worker, bug.fixed) };
+const buildBuggy = (bug: Bug) => ({
+  subject: subjectOf(bug, bug.buggy),
+  worker: buildWorker(bug.worker, bug.buggy),
+  variants: bug.variants,
+});
+
+const buildControl = (bug: Bug) => {
+  const subject = controlOf(bug);
+  if (subject === undefined) return undefined;
+  return {
+    subject,
+    worker: buildWorker(bug.fixedWorker ?? bug.worker, bug.fixed ?? bug.buggy),
+    variants: bug.controlVariants ?? bug.variants,
+  };
 };
 
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
@@ -23,13 +35,13 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const benchmark = new Benchmark('real-bugs', flags);
   const isWanted = (bug: Bug) => !flags.pageOnly && !(flags.missed && outcomeOf(bug, benchmark.results()).status === 'found');
   const chosen = choose(bugs, names, ({ name, group }) => [name, group]).filter(isWanted);
-  const built = chosen.map(versionsOf);
+  const built = chosen.map((bug) => ({ bug, buggy: buildBuggy(bug), control: flags.control && buildControl(bug) }));
   if (flags.buildOnly) return;
-  await each(built, flags.parallel, async ({ bug, buggy, fixed }) => {
+  await each(built, flags.parallel, async ({ bug, buggy, control }) => {
     for (const command of commandsOf(bug).slice(0, flags.firstOnly ? 1 : 2)) {
-      const shared = { command, on: bug.on, variants: bug.variants, until: bug.causes };
+      const shared = { command, on: bug.on, lockOptions: bug.options, until: bug.causes };
       if (!trueCauseIn(bug, await benchmark.measure({ ...shared, ...buggy }))) continue;
-      if (!fixed || !trueCauseIn(bug, await benchmark.measure({ ...shared, ...fixed }))) break;
+      if (!control || !trueCauseIn(bug, await benchmark.measure({ ...shared, ...control }))) break;
     }
     console.log(`${bug.name}: ${outcomeOf(bug, benchmark.results()).status}`);
   });
@@ -44,6 +56,7 @@ await exitOnError(
     .description('A name is a bug, or the group known or unseen.')
     .option('--first-only', 'after a miss, do not try the other of hunt and run')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
+    .option('--no-control', 'run only the buggy versions; a later command without it adds the controls')
     .action(main)
     .parseAsync(),
 );

@@ -15,6 +15,9 @@ const made = (version: string, command: Command, causes: readonly string[], more
   ...more,
 });
 
+const among = (results: readonly Result[]) => (subject: string, command: Command) =>
+  results.find((one) => one.subject === subject && one.command === command);
+
 it.each([
   ['found', [made('1', 'hunt', [CAUSE]), made('2', 'hunt', ['residue:no-expiry'])]],
   ['found', [made('1', 'hunt', []), made('1', 'run', [CAUSE]), made('2', 'run', [])]],
@@ -26,8 +29,14 @@ it.each([
   ['error', [made('1', 'hunt', [], { error: 'the program ended' })]],
   ['not run', []],
 ])('case %#: %s', (status, results) => {
-  const stored = (subject: string, command: Command) => results.find((one) => one.subject === subject && one.command === command);
-  expect(outcomeOf(BUG, stored).status).toBe(status);
+  expect(outcomeOf(BUG, among(results)).status).toBe(status);
+});
+
+it('takes a workaround as the control of a bug without a fix', () => {
+  const bug = { ...BUG, fixed: undefined, controlVariants: ['short-wait'] };
+  const buggy = made('1', 'hunt', [CAUSE]);
+  expect(outcomeOf(bug, among([buggy])).status).toBe('no control');
+  expect(outcomeOf(bug, among([buggy, made('1+short-wait', 'hunt', [])])).status).toBe('found');
 });
 
 it('reads every bug, and does not count a missing precaution', () => {

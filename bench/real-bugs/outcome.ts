@@ -4,7 +4,7 @@ import type { Find } from '../harness/observation.ts';
 import type { Command, FindResult, Result } from '../harness/results.ts';
 import type { Bug } from './bugs.ts';
 
-type Subject = Pick<Bug, 'name' | 'causes' | 'first' | 'buggy' | 'fixed'>;
+type Subject = Pick<Bug, 'name' | 'causes' | 'first' | 'buggy' | 'fixed' | 'controlVariants'>;
 
 /** From best to worst. Only `found` counts. */
 const STATUSES = ['found', 'no control', 'also in the fixed version', 'error', 'missed', 'not run'] as const;
@@ -18,6 +18,12 @@ export interface Outcome {
 
 export const subjectOf = ({ name }: Subject, version: string): string => `${name}@${version}`;
 
+/** The control is the fixed version, or else the buggy one with a workaround. Undefined if there is neither. */
+export const controlOf = (bug: Subject): string | undefined => {
+  const version = bug.fixed ?? (bug.controlVariants && [bug.buggy, ...bug.controlVariants].join('+'));
+  return version && subjectOf(bug, version);
+};
+
 export const commandsOf = ({ first }: Subject): Command[] => (first === 'hunt' ? ['hunt', 'run'] : ['run', 'hunt']);
 
 export const trueCauseIn = ({ causes }: Subject, { finds }: Result): Find | undefined => finds.find(({ cause }) => causes.includes(cause));
@@ -27,8 +33,9 @@ const outcomeOfCommand = (bug: Subject, command: Command, stored: FindResult): O
   if (!buggy) return { status: 'not run', results: [] };
   const find = trueCauseIn(bug, buggy);
   if (!find) return { status: buggy.error === undefined ? 'missed' : 'error', results: [buggy] };
-  if (bug.fixed === undefined) return { status: 'found', results: [buggy], find };
-  const control = stored(subjectOf(bug, bug.fixed), command);
+  const controlSubject = controlOf(bug);
+  if (controlSubject === undefined) return { status: 'found', results: [buggy], find };
+  const control = stored(controlSubject, command);
   const isComparable = control && control.error === undefined && isDeepStrictEqual(control.options, buggy.options);
   if (!isComparable) return { status: 'no control', results: [buggy], find };
   return { status: trueCauseIn(bug, control) ? 'also in the fixed version' : 'found', results: [buggy, control], find };

@@ -1,0 +1,17 @@
+"""tooz's lock on memcached. The coordinator's heartbeat renews it."""
+import os
+from urllib.parse import urlencode
+
+import tooz.coordination
+from protocol import KEY, WHOLE_SECONDS, serve, work
+
+
+def turn():
+    with coordinator.get_lock(KEY.encode()):
+        work()
+
+
+timeouts = urlencode(dict.fromkeys(["timeout", "lock_timeout", "membership_timeout"], WHOLE_SECONDS))
+coordinator = tooz.coordination.get_coordinator(f"memcached://{os.environ['MEMCACHED']}?{timeouts}", os.environ["CONTENDER"].encode())
+coordinator.start(start_heart=True)
+serve(turn)
