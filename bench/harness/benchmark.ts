@@ -6,7 +6,7 @@ import { Command as Program } from 'commander';
 import { wholeNumber } from '../../src/cli/options.ts';
 import { messageOf } from '../../src/model/errors.ts';
 import type { Worker } from './build-worker.ts';
-import { type Observation, observeHunt, observeRun } from './observation.ts';
+import { announcedIn, type Observation, observeHunt, observeRun, observeTest } from './observation.ts';
 import { identifyBuild, invoke, ROOT } from './product.ts';
 import { type Command, type FindResult, type Result, readResults, storeResult } from './results.ts';
 import { serverArguments } from './servers.ts';
@@ -23,11 +23,10 @@ export interface SharedFlags {
   readonly out?: string;
 }
 
-export const programFor = (suite: string): Program =>
+export const programFor = (suite: string, timeLimit: string): Program =>
   new Program(`npm run bench:${suite} --`)
     .argument('[names...]', 'what to measure; default: everything')
-    .option('--for <time>', 'how long a hunt lasts at most', '5m')
-    .option('--sweep-only', 'end each hunt after its single faults')
+    .option('--for <time>', 'how long a test or a hunt lasts at most', timeLimit)
     .option('--parallel <n>', 'commands at once', wholeNumber('--parallel'), 1)
     .option('--jobs <n>', 'runs at once in each command', wholeNumber('--jobs'))
     .option('--infra <where>', 'where the servers run', 'local')
@@ -76,7 +75,7 @@ export interface Measurement {
   /** What the lock promises or needs, such as `--permits 2`. */
   readonly lockOptions?: readonly string[];
   readonly scenarios?: string | undefined;
-  /** A hunt ends once it has written a find with one of these causes. */
+  /** A test ends once it has announced a bug with one of these causes. */
   readonly until?: readonly string[];
 }
 
@@ -113,15 +112,16 @@ export class Benchmark {
     const before = stored && [stored.options, stored.on, stored.lockOptions ?? [], stored.worker];
     if (stored && !stored.error && isDeepStrictEqual(before, [options, on, lockOptions, worker.digest])) return stored;
     const [build, start] = [identifyBuild(), performance.now()];
+    const hasSeenEnough = (progress: string) => announcedIn(progress).some(({ cause }) => until.includes(cause));
     const printed = await invoke({
       args: [command, ...options, ...serverArguments(on), ...lockOptions, '--json', '--', worker.path, ...variants],
       folder: this.runFolder(measurement),
-      hasSeenEnough: (progress) => until.some((cause) => progress.includes(`${cause}: wrote `)),
+      hasSeenEnough,
       signal: interruption.signal,
     });
     const took = Math.round(performance.now() - start);
     const method = { options, on, worker: worker.digest, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };
-    const result: Result = { subject, command, ...method, lockOptions, took, ...observe(command, printed) };
+    const result: Result = { subject, command, ...method, lockOptions, took, ...observe(command, printed, hasSeenEnough(printed.stderr)) };
     storeResult(join(this.folder, 'results.jsonl'), result);
     const causes = [...new Set(result.finds.map(({ cause }) => cause))].join(', ') || 'no find';
     console.log(`${subject}, ${command}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`);
@@ -130,16 +130,23 @@ export class Benchmark {
 
   #optionsOf({ command, scenarios }: Measurement): string[] {
     const { for: time, sweepOnly, infra, jobs } = this.#flags;
-    const own =
-      command === 'hunt' ? ['--for', time, ...(sweepOnly ? ['--only', 'single'] : [])] : scenarios === undefined ? [] : [scenarios];
+    const own = {
+      test: ['--for', time],
+      hunt: ['--for', time, ...(sweepOnly ? ['--only', 'single'] : [])],
+      run: scenarios === undefined ? [] : [scenarios],
+    }[command];
     return [...own, '--seed', '1', '--infra', infra, ...(jobs === undefined ? [] : ['--jobs', String(jobs)])];
   }
 }
 
-const observe = (command: Command, { stdout, stderr }: { stdout: string; stderr: string }): Observation & Pick<Result, 'error'> => {
+const observe = (
+  command: Command,
+  { stdout, stderr }: { stdout: string; stderr: string },
+  wasStopped: boolean,
+): Observation & Pick<Result, 'error'> => {
   if (stdout === '') return { finds: [], error: stderr.trim().split('\n').slice(-3).join(' ') };
   try {
-    return (command === 'run' ? observeRun : observeHunt)(JSON.parse(stdout));
+    return { test: observeTest, run: observeRun, hunt: observeHunt }[command](JSON.parse(stdout), stderr, wasStopped);
   } catch (error) {
     return { finds: [], error: messageOf(error) };
   }

@@ -1,4 +1,4 @@
-/** Runs `run` or `hunt` of a built redlock-chaos on a worker. `REDLOCK_CHAOS_CLI` names another build than this tree's. */
+/** Runs a command of a built redlock-chaos on a worker. `REDLOCK_CHAOS_CLI` names another build than this tree's. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';

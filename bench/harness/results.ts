@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Observation } from './observation.ts';
 
-export type Command = 'run' | 'hunt';
+export type Command = 'test' | 'run' | 'hunt';
 
 export interface Result extends Observation {
   /** A bug or a row, with the library's version. */

@@ -58,11 +58,12 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 };
 
 await exitOnError(
-  programFor('libraries')
+  programFor('libraries', '5m')
     .description(
       'A name is a library (redis-py), one of its rows (redis-py-sentinel-renewing), or the group readme, recommended or threads.',
     )
     .option('--scenarios <names>', 'the scenarios of the scorecard, with commas; default: all that fit')
+    .option('--sweep-only', 'end each hunt after its single faults')
     .option('--no-hunt', 'run only the scorecard')
     .option('--no-scorecard', 'only hunt')
     .option('--show <scenario>', 'run one scenario or file, print its report, and store nothing')

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { BREACHES, PRECAUTIONS } from '../../src/model/failures.ts';
+import { BREACHES, PRECAUTIONS, VIOLATIONS } from '../../src/model/failures.ts';
 import { recipeSchema } from '../harness/build-worker.ts';
 
 /** `known` bugs guided the work on the product. `unseen` ones were chosen apart from it. */
@@ -13,14 +13,15 @@ const schema = z.strictObject({
   library: z.string(),
   report: z.url().optional(),
   bug: z.string(),
-  /** The names under which the bug counts as found. They follow from the library's source, never from a run. */
-  causes: z.array(z.enum([...Object.keys(BREACHES), ...Object.keys(PRECAUTIONS)])).min(1),
+  /**
+   * The names under which the bug counts as found. They follow from the library's source, never from a run.
+   * On a server whose requests cannot be read, they include the behaviour that the cause produces.
+   */
+  causes: z.array(z.enum([BREACHES, VIOLATIONS, PRECAUTIONS].flatMap(Object.keys))).min(1),
   /** A value of `--on`, or a server of `harness/servers.ts`. */
   on: z.string(),
   /** What the lock promises or needs, such as `--permits 2`. */
   options: z.array(z.string()).default([]),
-  /** The command to try first. */
-  first: z.enum(['hunt', 'run']).default('hunt'),
   buggy: z.string(),
   fixed: z.string().optional(),
   /** The worker's arguments. */
@@ -47,4 +48,4 @@ export const readBugs = (): Bug[] =>
   );
 
 /** A missing precaution is listed, and does not count. */
-export const counts = ({ causes }: Pick<Bug, 'causes'>): boolean => causes.some((cause) => cause in BREACHES);
+export const counts = ({ causes }: Pick<Bug, 'causes'>): boolean => causes.some((cause) => !(cause in PRECAUTIONS));

@@ -5,11 +5,10 @@ import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } fr
 import { buildWorker } from '../harness/build-worker.ts';
 import { ROOT } from '../harness/product.ts';
 import { type Bug, readBugs } from './bugs.ts';
-import { commandsOf, controlOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
+import { controlOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
 import { renderResults, withResults } from './tables.ts';
 
 interface Flags extends SharedFlags {
-  readonly firstOnly?: true;
   readonly control: boolean;
   readonly missed?: true;
 }
@@ -38,23 +37,20 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const built = chosen.map((bug) => ({ bug, buggy: buildBuggy(bug), control: flags.control && buildControl(bug) }));
   if (flags.buildOnly) return;
   await each(built, flags.parallel, async ({ bug, buggy, control }) => {
-    for (const command of commandsOf(bug).slice(0, flags.firstOnly ? 1 : 2)) {
-      const shared = { command, on: bug.on, lockOptions: bug.options, until: bug.causes };
-      if (!trueCauseIn(bug, await benchmark.measure({ ...shared, ...buggy }))) continue;
-      if (!control || !trueCauseIn(bug, await benchmark.measure({ ...shared, ...control }))) break;
-    }
+    const shared = { command: 'test', on: bug.on, lockOptions: bug.options, until: bug.causes } as const;
+    const result = await benchmark.measure({ ...shared, ...buggy });
+    if (control && trueCauseIn(bug, result)) await benchmark.measure({ ...shared, ...control });
     console.log(`${bug.name}: ${outcomeOf(bug, benchmark.results()).status}`);
   });
   const results = renderResults(bugs, benchmark.results());
   mkdirSync(benchmark.folder, { recursive: true });
   writeFileSync(benchmark.page, withResults(readFileSync(join(ROOT, 'docs', 'real-bugs.md'), 'utf8'), results));
-  console.log([...(results.match(/(?<=^## ).* found$/gm) ?? []), `wrote ${benchmark.page}`].join('\n'));
+  console.log([...(results.match(/(?<=^## ).* found.*$/gm) ?? []), `wrote ${benchmark.page}`].join('\n'));
 };
 
 await exitOnError(
-  programFor('real-bugs')
+  programFor('real-bugs', '10m')
     .description('A name is a bug, or the group known or unseen.')
-    .option('--first-only', 'after a miss, do not try the other of hunt and run')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .option('--no-control', 'run only the buggy versions; a later command without it adds the controls')
     .action(main)

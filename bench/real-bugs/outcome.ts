@@ -4,7 +4,7 @@ import type { Find } from '../harness/observation.ts';
 import type { Command, FindResult, Result } from '../harness/results.ts';
 import type { Bug } from './bugs.ts';
 
-type Subject = Pick<Bug, 'name' | 'causes' | 'first' | 'buggy' | 'fixed' | 'controlVariants'>;
+type Subject = Pick<Bug, 'name' | 'causes' | 'buggy' | 'fixed' | 'controlVariants'>;
 
 /** From best to worst. Only `found` counts. */
 const STATUSES = ['found', 'no control', 'also in the fixed version', 'error', 'missed', 'not run'] as const;
@@ -24,8 +24,6 @@ export const controlOf = (bug: Subject): string | undefined => {
   return version && subjectOf(bug, version);
 };
 
-export const commandsOf = ({ first }: Subject): Command[] => (first === 'hunt' ? ['hunt', 'run'] : ['run', 'hunt']);
-
 export const trueCauseIn = ({ causes }: Subject, { finds }: Result): Find | undefined => finds.find(({ cause }) => causes.includes(cause));
 
 const outcomeOfCommand = (bug: Subject, command: Command, stored: FindResult): Outcome => {
@@ -41,8 +39,10 @@ const outcomeOfCommand = (bug: Subject, command: Command, stored: FindResult): O
   return { status: trueCauseIn(bug, control) ? 'also in the fixed version' : 'found', results: [buggy, control], find };
 };
 
+/** Results of `hunt` and `run` count until the bug has been measured with `test`. */
 export const outcomeOf = (bug: Subject, stored: FindResult): Outcome => {
-  const outcomes = commandsOf(bug).map((command) => outcomeOfCommand(bug, command, stored));
+  const commands: Command[] = stored(subjectOf(bug, bug.buggy), 'test') ? ['test'] : ['hunt', 'run'];
+  const outcomes = commands.map((command) => outcomeOfCommand(bug, command, stored));
   const best = outcomes.reduce((one, other) => (STATUSES.indexOf(other.status) < STATUSES.indexOf(one.status) ? other : one));
   return best.find ? best : { ...best, results: outcomes.flatMap(({ results }) => results) };
 };

@@ -1,4 +1,5 @@
 /** Renders the results for `docs/real-bugs.md`. */
+import { plural } from '../../src/model/phrases.ts';
 import { code, methodsOf, table } from '../harness/markdown.ts';
 import type { FindResult } from '../harness/results.ts';
 import { type Bug, counts, GROUPS } from './bugs.ts';
@@ -12,7 +13,7 @@ const inWords = ({ status, results, find }: Outcome): string => {
   const [buggy] = results;
   if (find && buggy) {
     const seconds = Math.ceil((find.after ?? buggy.took) / 1000);
-    const how = buggy.command === 'hunt' ? `\`hunt\`, after ${seconds} s` : `\`run\`, in \`${find.scenario}\``;
+    const how = buggy.command !== 'run' ? `\`${buggy.command}\`, after ${seconds} s` : `\`run\`, in \`${find.scenario}\``;
     return status === 'found' ? `**found** by ${how}` : `seen by ${how}; ${status}`;
   }
   const others = results.flatMap(({ finds }) => finds.map(({ cause }) => cause));
@@ -24,6 +25,28 @@ const inWords = ({ status, results, find }: Outcome): string => {
   ].join('; ');
 };
 
+const tallyOf = (outcomes: readonly Outcome[]): string => {
+  const count = (wanted: Outcome['status']) => outcomes.filter(({ status }) => status === wanted).length;
+  return [
+    `${count('found')} of ${outcomes.length - count('not run')} found`,
+    ...(count('no control') > 0 ? [`${count('no control')} more without a control`] : []),
+    ...(count('not run') > 0 ? [`${count('not run')} not run`] : []),
+  ].join(', ');
+};
+
+/** A paragraph, if `test` has named a true cause that no control contradicts. */
+const speedOf = (outcomes: readonly Outcome[]): string[] => {
+  const times = outcomes
+    .filter(({ status }) => status !== 'also in the fixed version')
+    .flatMap(({ find, results: [buggy] }) => (find && buggy?.command === 'test' ? (find.after ?? buggy.took) : []))
+    .sort((one, other) => one - other);
+  const [lower, upper] = [Math.floor, Math.ceil].map((round) => times[round((times.length - 1) / 2)]);
+  if (lower === undefined || upper === undefined) return [];
+  return [
+    `\`test\` first reported the true cause after a median of ${Math.ceil((lower + upper) / 2000)} s (${plural(times.length, 'bug')}).`,
+  ];
+};
+
 export const renderResults = (bugs: readonly Bug[], stored: FindResult): string => {
   const rows = bugs.map((bug) => ({ bug, outcome: outcomeOf(bug, stored) }));
   const methods = methodsOf(rows.flatMap(({ outcome }) => outcome.results));
@@ -31,8 +54,7 @@ export const renderResults = (bugs: readonly Bug[], stored: FindResult): string 
     const members = rows.filter(({ bug }) => bug.group === group);
     // An unseen bug stays out of the page until it has been run.
     if (members.every(({ outcome }) => outcome.status === 'not run')) return [];
-    const counted = members.filter(({ bug }) => counts(bug));
-    const found = counted.filter(({ outcome }) => outcome.status === 'found');
+    const counted = members.filter(({ bug }) => counts(bug)).map(({ outcome }) => outcome);
     const cells = members.map(({ bug, outcome }) => [
       `\`${bug.name}\``,
       `${bug.library} ${bug.buggy} → ${bug.fixed ?? 'no fix'}`,
@@ -42,7 +64,8 @@ export const renderResults = (bugs: readonly Bug[], stored: FindResult): string 
       methods.numbersOf(outcome.results),
     ]);
     return [
-      `## ${TITLES[group]}: ${found.length} of ${counted.length} found`,
+      `## ${TITLES[group]}: ${tallyOf(counted)}`,
+      ...speedOf(counted),
       table(['name', 'library', 'bug', 'true cause', 'result', 'method'], cells),
     ];
   });

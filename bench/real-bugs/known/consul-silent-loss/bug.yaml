@@ -3,7 +3,6 @@ report: https://github.com/hashicorp/consul/issues/18271
 bug: A holder that is cut off gets no signal.
 causes: [no-lost-signal]
 on: consul-single
-first: run
 buggy: "v1.34.5"
 worker:
   sources: [consul.go]

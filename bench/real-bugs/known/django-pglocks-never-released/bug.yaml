@@ -5,7 +5,6 @@ causes: [residue:never-released]
 on: postgresql-single
 buggy: "1.0.1"
 fixed: "1.0.2"
-first: run
 worker:
   sources: [django_pglocks_worker.py]
   package: django-pglocks

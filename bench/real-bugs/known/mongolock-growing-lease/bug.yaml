@@ -5,7 +5,6 @@ causes: [residue:still-renewed]
 on: mongodb
 buggy: "1.3.2"
 fixed: "1.3.3"
-first: run
 controlVariants: [expire]
 worker:
   sources: [mongolock_worker.py]

@@ -4,7 +4,6 @@ bug: A holder gives up its lock without a fault when a blocking query outlasts t
 causes: [continuity:early-release]
 on: consul-single
 buggy: "0.40.0"
-first: run
 controlVariants: [short-wait]
 worker:
   sources: [consul.mjs]

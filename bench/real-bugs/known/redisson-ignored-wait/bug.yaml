@@ -3,7 +3,6 @@ report: https://github.com/redisson/redisson/issues/3994
 bug: The lock is granted although WAIT reports no replica.
 causes: [grant:ignored-wait]
 on: sentinel
-first: run
 buggy: "3.16.6"
 fixed: "3.16.7"
 worker:

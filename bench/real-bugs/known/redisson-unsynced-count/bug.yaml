@@ -5,7 +5,6 @@ causes: [residue:abandoned-entry, residue:still-renewed]
 on: sentinel
 buggy: "3.19.3"
 fixed: "3.20.0"
-first: run
 worker:
   sources: [RedissonWorker.java]
   package: org.redisson:redisson

@@ -5,7 +5,6 @@ causes: [grant:no-grant]
 on: postgresql-single
 buggy: "4.9.2"
 fixed: "4.9.3"
-first: run
 options:
   - --setup
   - psql -c 'CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP NOT NULL, locked_at TIMESTAMP NOT NULL, locked_by VARCHAR(255) NOT NULL)'
