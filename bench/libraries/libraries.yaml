@@ -286,3 +286,52 @@
   usage: "`LockManager::lock()` and `unlock()`"
   rows:
     - { on: independent }
+
+- name: spring-integration-jdbc
+  title: Spring Integration JDBC
+  language: Java
+  version: "7.2.1"
+  worker:
+    sources: [SpringJdbcWorker.java]
+    package: "org.springframework.integration:spring-integration-jdbc"
+    with: { "org.postgresql:postgresql": "42.7.8", "com.zaxxer:HikariCP": "6.3.0", "org.slf4j:slf4j-simple": "2.0.17" }
+  usage: "`JdbcLockRegistry` with `lock()` and `unlock()`"
+  rows:
+    - { on: postgresql-single }
+
+- name: pals
+  title: PALs
+  language: Python
+  version: "0.4.0"
+  worker: { sources: [pals_worker.py], package: PALs, with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" } }
+  usage: "`with locker.lock(name)`"
+  rows:
+    - { on: postgresql-single }
+
+- name: sqlalchemy-dlock
+  title: sqlalchemy-dlock
+  language: Python
+  version: "0.9.0"
+  worker: { sources: [sqlalchemy_dlock_worker.py], package: sqlalchemy-dlock, with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" } }
+  usage: "`with engine.connect() as connection, create_sadlock(connection, name)`"
+  rows:
+    - { on: postgresql-single }
+
+- name: advisory-lock
+  title: advisory-lock
+  language: JavaScript
+  version: "2.0.0"
+  worker: { sources: [advisory-lock.mjs], package: advisory-lock, with: { pg: "8.23.1" } }
+  usage: "`mutex.withLock(…)`"
+  rows:
+    - { on: postgresql-single }
+
+- name: goose
+  title: goose
+  language: Go
+  version: "v3.30.2"
+  worker: { sources: [goose.go], package: github.com/pressly/goose/v3, with: { github.com/jackc/pgx/v5: v5.13.0 } }
+  usage: "`NewPostgresSessionLocker`, which tries once a second here"
+  rows:
+    - { on: postgresql-single }
+    - { on: postgresql-single, variant: table, setting: "`NewPostgresTableLocker`, which renews a row" }

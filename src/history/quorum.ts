@@ -20,4 +20,6 @@ export const isReplicatedQuorum = (begin: ServersOfHistory): boolean => {
   return grants === 'one' && needs === 'majority';
 };
 
+export const isPostgres = ({ topology }: ServersOfHistory): boolean => topology.startsWith('postgresql');
+
 export const isRedis = ({ topology }: ServersOfHistory): boolean => arrangementOf(topology)?.abilities.includes('redis') === true;

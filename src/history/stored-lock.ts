@@ -40,6 +40,10 @@ const FURTHEST: Millis = 3_600_000;
 /** A time to live only cleans up if it is so many times as long as the lease in the value. */
 const CLEAN_UP = 1.5;
 
+const wordOf = (name: string): string => name.toLowerCase().replaceAll(/[ _-]/g, '');
+
+export const namesOwner = (field: string): boolean => OWNER.test(wordOf(field));
+
 const textOf = (value: unknown): string => (typeof value === 'object' && value !== null ? JSON.stringify(value) : String(value ?? ''));
 
 const timesIn = (text: string, now: number): StoredTime[] =>
@@ -61,7 +65,7 @@ export const fieldsOf = (value: string): StoredFields =>
 export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const named = Object.entries(fields).map(([name, value]) => ({
     name,
-    word: name.toLowerCase().replaceAll(/[_-]/g, ''),
+    word: wordOf(name),
     text: textOf(value),
   }));
   const textsOf = (pattern: RegExp): string[] => named.filter(({ word }) => pattern.test(word)).map(({ text }) => text);

@@ -174,8 +174,10 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     keys: optional(list(text)),
     replicas: optional(count),
     commits: optional(isTrue),
+    unlocks: optional(isTrue),
     listens: optional(isTrue),
     setsExpiry: optional(isTrue),
+    errors: optional(list(text)),
     omitted: optional(count),
   }),
   reply: fields({
@@ -199,6 +201,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     request: optional(count),
     command: optional(text),
     adds: optional(isTrue),
+    resumes: optional(isTrue),
     scored: optional(isTrue),
     score: optional(number),
     value: optional(text),

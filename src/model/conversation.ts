@@ -45,12 +45,16 @@ export interface RequestLine extends OnConnection {
   readonly keys?: readonly string[];
   /** It waits until this many replicas have the earlier writes of its connection. */
   readonly replicas?: number;
-  /** It runs the `deferred` requests of its connection, and its reply has their results. */
+  /** It lets the `deferred` requests of its connection take effect. */
   readonly commits?: true;
+  /** It releases a lock that belongs to its connection: `pg_advisory_unlock`. */
+  readonly unlocks?: true;
   /** It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client tracking. */
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
   readonly setsExpiry?: true;
+  /** The errors that PostgreSQL can give to it. Only the first request of each shape lists them. */
+  readonly errors?: readonly string[];
   /** This many requests of its contender and shape came before it, and have no lines. None of them concerned the lock. */
   readonly omitted?: number;
 }
@@ -77,7 +81,7 @@ export interface ReplyLine extends OnConnection {
   readonly errorKind?: ErrorKind;
   /** The reply is empty or zero, which is how a conditional request says that it did nothing. */
   readonly refused?: true;
-  /** The request is part of a transaction, and has not run yet. */
+  /** The request is part of a transaction, and takes effect with its commit. */
   readonly deferred?: true;
   /** For a request with `replicas`: how many replicas have the writes. */
   readonly replicas?: number;
@@ -115,6 +119,8 @@ export interface ChangeLine {
   readonly command?: string;
   /** The write adds to the value, such as to a count or a list. The entry stays its creator's. */
   readonly adds?: true;
+  /** The row's lease had run out, and it still named this owner. So nobody else has had the lock meanwhile. */
+  readonly resumes?: true;
   /** The entry is a member of a sorted set. */
   readonly scored?: true;
   /** The member's score after the change. It is recorded only where a value would be. */

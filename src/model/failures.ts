@@ -301,6 +301,20 @@ export const BREACHES = {
     advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
     endsLock: false,
   },
+  'residue:wrong-connection': {
+    duty: 'let go',
+    title: 'It sends its release on another connection than the one that has the lock',
+    advice:
+      'Keep one connection out of the pool from pg_advisory_lock to pg_advisory_unlock, and check that the latter returns true. Or use pg_advisory_xact_lock in a transaction.',
+    endsLock: false,
+  },
+  'residue:kept-by-connection': {
+    duty: 'let go',
+    title: 'It does not release its lock, which stays with an open connection',
+    advice:
+      'On every path, send one pg_advisory_unlock for each grant, or end the transaction of a pg_advisory_xact_lock. If that fails, close the connection instead of returning it to the pool.',
+    endsLock: false,
+  },
   'liveness:lost-wake-up': {
     duty: 'wake up',
     title: 'A waiter sleeps on although the lock is free',

@@ -29,12 +29,25 @@ export interface TrappedRequest {
   readonly node: string;
   readonly text: string;
   readonly keys: readonly string[];
-  /** The errors that the real server could give to this request here. Empty inside a transaction, and on servers other than Redis. */
+  /** The errors that the real server could give to this request here. Only PostgreSQL has any, and Redis outside a transaction. */
   readonly errors: readonly ServerError[];
 }
 
 /** `READONLY` is only for requests whose shape was seen to write, and `OOM` if its first write needs memory. `NOSCRIPT` is only for EVALSHA. */
-export const SERVER_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
+const REDIS_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
+
+export const POSTGRES_ERRORS = [
+  'terminated-backend',
+  'statement-timeout',
+  'serialization-failure',
+  'read-only',
+  'deadlock',
+  'lock-timeout',
+] as const;
+export type PostgresError = (typeof POSTGRES_ERRORS)[number];
+export type RedisError = (typeof REDIS_ERRORS)[number];
+
+export const SERVER_ERRORS = [...REDIS_ERRORS, ...POSTGRES_ERRORS] as const;
 export type ServerError = (typeof SERVER_ERRORS)[number];
 
 export interface Trap {

@@ -84,6 +84,8 @@ export interface Server extends Connection {
   follows?(): Promise<boolean>;
   /** The keys of all locks that are held. */
   keys?(): Promise<readonly string[]>;
+  /** The keys of recent data that does not look like a lock, and may be one. */
+  records?(): Promise<readonly string[]>;
   /** Everything that it stores for locks, with values. Each element of a set, a hash or a queue is an entry of its own. */
   lockEntries?(): Promise<ReadonlyMap<string, string>>;
   /** How often clients have waited until their writes were on its replicas (WAIT), or on a disk (WAITAOF). */

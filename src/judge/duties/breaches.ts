@@ -3,6 +3,7 @@
 import type { RunState } from '../../history/run-state.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
+import { keptByConnection } from './connection-locks.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
 import { heedRefusal } from './heed-refusal.ts';
 import { keepIt } from './keep.ts';
@@ -18,12 +19,13 @@ export const breachesIn = (run: RunState): Finding[] => {
   // Every duty rests on a watch of the servers.
   if (!run.entries.wereWatched) return [];
   const [losses, stalls] = [lossesIn(run), stallsIn(run)];
+  const kept = keptByConnection(run);
   const duties = [
     enterOnlyOnGrant(run),
     touchOnlyYourOwn(run),
     heedRefusal(run, losses),
     keepIt(run, losses),
-    letGo(run, stalls),
+    kept ? [kept] : letGo(run, stalls),
     wakeUp(run, stalls),
   ];
   const findings = new Map<string, Finding>();

@@ -28,7 +28,7 @@ const silentRetake = ({ turn, change }: WatchedLoss, run: RunState): Accusation 
       exited?.how === 'done' &&
       run.entries.ofKey(key, change.at, from).some((other) => wasUsed(other, from));
     const reaction = followsRival ? 0 : REACTION_TIME;
-    return isLater && hasQuorum && workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction;
+    return isLater && !created.resumes && hasQuorum && workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction;
   });
   // Another asker of the process may have taken the free lock.
   const mayHaveAsked = (other: Turn): boolean => other !== turn && (other.asker !== asker || !other.asked);

@@ -9,13 +9,15 @@ import type { ProofLine } from '../../model/duty.ts';
 import { BREACHES, type BreachName, checkOf, classOf } from '../../model/failures.ts';
 import { processOf } from '../../model/life.ts';
 import { span } from '../../model/phrases.ts';
+import { keyInWords } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
+import { sqlAdvice } from './sql-advice.ts';
 
 const FAULTS_SHOWN = 2;
 
-const nameOf = ({ key, entry }: Change): string => (entry === undefined ? key : `${entry} in ${key}`);
+const nameOf = ({ key, entry }: Change): string => (entry === undefined ? keyInWords(key) : `${entry} in ${key}`);
 
 export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change] }: Exchange, remark?: string): ProofLine => {
   const arrival = change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
@@ -94,10 +96,11 @@ export interface Accusation {
 }
 
 /** The results of a transaction's requests are in the reply to its commit. */
-const resultsOf = ({ actor, node, at, line }: ProofLine, run: RunState): ProofLine[] => {
+const resultsOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] => {
   const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
-  if (!sent.find((one) => one.line === line)?.reply?.deferred) return [];
-  const commit = sent.find((one) => one.commits && one.node === node && one.line > line);
+  const request = sent.find((one) => one.line === line);
+  if (!request?.reply?.deferred) return [];
+  const commit = sent.find((one) => one.commits && one.connection === request.connection && one.line > line);
   return commit ? [exchangeLine(commit)] : [];
 };
 
@@ -127,6 +130,6 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
     to,
     lines: proof.map(({ line }) => line).toSorted((one, other) => one - other),
     counts: true,
-    breach: { name, advice: advice ?? usualAdvice(name, run), proof },
+    breach: { name, advice: advice ?? sqlAdvice(name, key) ?? usualAdvice(name, run), proof },
   };
 };

@@ -11,9 +11,11 @@ import type { HeldTurn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { BreachName } from '../../model/failures.ts';
+import { keyInWords, lockNameOf } from '../../model/postgres-lock.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, RECORDING_LAG } from '../../model/tolerances.ts';
 import { type Accusation, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
+import { sqlAdvice } from './sql-advice.ts';
 
 const WRONGS = {
   deleted: { name: 'release:foreign-delete', verb: 'deleted' },
@@ -31,6 +33,9 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
       return at < (turn.exited?.at ?? NEVER) && (latest === entry || latest?.created.request === entry.created.request);
     });
 
+/** A row that states no end. Its lease counts from its last write. */
+const isRecord = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
+
 /** The age from which a record may count as expired. If its value has a time, its time to live may be a mere clean-up. */
 const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
   if (!stored?.isDated) return ttl === undefined || lock.hiddenLease !== undefined ? RECORDING_LAG : leastRemaining(nanos(ttl));
@@ -43,14 +48,18 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
   const isAcquiring = run.lock.evidence === 'self-driven' || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
-  if (!isAcquiring) return false;
   const write = lastWrite(entry, change.at);
+  // A table may also be cleared of old rows in the background.
+  if (!isAcquiring) return isRecord(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG;
   return run.faults.movedClockFor(change.by ?? '', write.at, change.at) || change.at - write.earliestAt > earliestEndOf(entry, write, run);
 };
 
 const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
+  if (isRecord(entry)) return true;
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
-  if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + CLOCK_ERROR) return false;
+  // A row counts as renewed only if its end has moved, however little.
+  const margin = lockNameOf(entry.key) ? -CLOCK_ERROR : CLOCK_ERROR;
+  if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + margin) return false;
   // A key with entries of several contenders has one time to live.
   return !run.entries
     .ofKey(entry.key, change.at, change.at + CLOCK_ERROR)
@@ -80,11 +89,11 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     name,
     contenders: [culprit, victim.asker],
     key: victim.key,
-    text: `${culprit} ${verb} ${entry.key}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
+    text: `${culprit} ${verb} ${keyInWords(entry.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
     advice: sharesSession(culprit, entry, change.at, run)
       ? OWN_IDENTITY
       : isAcquire
-        ? `Check the key, take it and set its expiry in one request: ${means}.`
+        ? (sqlAdvice('acquire', entry.key) ?? `Check the key, take it and set its expiry in one request: ${means}.`)
         : undefined,
     proof: [
       ...(check ? [exchangeLine(check)] : []),

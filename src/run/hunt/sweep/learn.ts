@@ -13,6 +13,8 @@ export interface LearnedRequest {
   readonly shape: string;
   /** What requests of its shape were seen to do to the lock's key. */
   readonly effects: ReadonlySet<ChangeKind>;
+  /** The errors that the tap has listed for its shape. */
+  readonly errors?: readonly string[];
 }
 
 export interface LearnedLock {
@@ -75,6 +77,7 @@ export const learnFrom = async (history: HistorySource, phases: readonly LockPha
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
   const effects = effectsByShape(events);
+  const errors = new Map(events.flatMap((event) => (event.type === 'request' && event.errors ? [[event.shape, event.errors]] : [])));
   const sent = new Map(phases.map((phase) => [phase, requestsIn(events, phase, begin)]));
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
@@ -91,6 +94,7 @@ export const learnFrom = async (history: HistorySource, phases: readonly LockPha
       isHeartbeat: topic === 'heartbeat',
       shape,
       effects: effects.get(shape) ?? new Set<ChangeKind>(),
+      errors: errors.get(shape) ?? [],
     }));
   });
   return {

@@ -3,10 +3,11 @@ import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
-import type { ServerError } from '../../../model/trap.ts';
 import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
+import { isServerError } from '../../faults/at-request.ts';
 import type { HuntProfile } from '../profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
+import { canFail } from './server-errors.ts';
 
 export interface PlannedTrial {
   /** The name of its step. */
@@ -36,6 +37,9 @@ const SINGLE_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', sibling: true },
   { fault: 'NOSCRIPT' },
   { fault: 'READONLY' },
+  { fault: 'statement-timeout' },
+  { fault: 'terminated-backend' },
+  { fault: 'serialization-failure' },
   { fault: KILL, lasts: 'lease', phases: ['waiting'] },
   { fault: KILL, phases: NOT_WAITING },
   { fault: 'late-reply', lasts: 'lease' },
@@ -50,6 +54,9 @@ const SINGLE_FAULTS: readonly Variant[] = [
   { fault: 'close-after', sibling: true },
   { fault: 'OOM' },
   { fault: 'LOADING' },
+  { fault: 'read-only' },
+  { fault: 'deadlock' },
+  { fault: 'lock-timeout' },
 ];
 
 const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({ fault: { kind: 'cancel', contender: VICTIM, operation } });
@@ -75,6 +82,7 @@ const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', sibling: true, rival: 'gone' },
   { fault: 'close-before', sibling: true },
   { fault: 'READONLY', sibling: true },
+  { fault: 'statement-timeout', sibling: true },
   { fault: 'close-after', next: 'close-before', rival: 'gone' },
   { fault: 'close-after', next: 'close-after' },
   { fault: 'late-reply', lasts: 'lease', next: 'close-before' },
@@ -82,25 +90,9 @@ const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'close-before', lasts: 12_000, phases: ['waiting', 'holding'] },
 ];
 
-/** Redis refuses a script only when it writes, and the script of a waiter finds the lock taken. */
-const reachesWrite = ({ shape, phase }: LearnedRequest): boolean => phase !== 'waiting' || !/^(?:script|function) /.test(shape);
-
-/** Redis gives each error only to some requests. The tap has the last word. */
-const CAN_FAIL: Readonly<Record<ServerError, (request: LearnedRequest) => boolean>> = {
-  NOSCRIPT: ({ shape }) => shape.startsWith('script'),
-  READONLY: (request) => request.effects.size > 0 && reachesWrite(request),
-  OOM: (request) => request.effects.has('created') && reachesWrite(request),
-  LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
-};
-
-const fits = (
-  { fault, phases, sibling }: Variant,
-  request: LearnedRequest,
-  { topology, hasSiblings, isApplication }: HuntProfile,
-): boolean => {
-  if (sibling && !hasSiblings) return false;
-  const canFail = typeof fault === 'string' && fault in CAN_FAIL ? CAN_FAIL[fault as ServerError] : undefined;
-  return (phases?.includes(request.phase) ?? true) && (!canFail || (can(topology, 'redis') && (isApplication || canFail(request))));
+const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, profile: HuntProfile): boolean => {
+  if (sibling && !profile.hasSiblings) return false;
+  return (phases?.includes(request.phase) ?? true) && (!isServerError(fault) || canFail(request, fault, profile));
 };
 
 /** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */

@@ -9,6 +9,24 @@ const HANDSHAKE_LIMIT: Millis = 2_000;
 
 export type Row = Readonly<Record<string, unknown>>;
 
+/** It is not connected yet. `name`: its `application_name`. */
+export const newClient = async ({ host, port, username = 'postgres', password = '' }: Endpoint, name: string): Promise<Client> => {
+  // Loaded only when needed.
+  const { default: pg } = await import('pg');
+  const client = new pg.Client({
+    host,
+    port,
+    user: username,
+    password,
+    database: 'postgres',
+    ssl: false,
+    application_name: name,
+    connectionTimeoutMillis: HANDSHAKE_LIMIT,
+  });
+  client.on('error', () => {}); // every query reports its own failure
+  return client;
+};
+
 /** A session ends with its connection, and so do its locks. */
 interface PostgresSession {
   /** Its `application_name` on the server. */
@@ -50,22 +68,9 @@ export class PostgresClient implements AsyncDisposable {
   }
 
   async #connect(): Promise<PostgresSession> {
-    const { host, port, username = 'postgres', password = '' } = this.#endpoint;
-    // Loaded only when needed.
-    const { default: pg } = await import('pg');
     const name = randomBytes(16).toString('hex');
-    const client = new pg.Client({
-      host,
-      port,
-      user: username,
-      password,
-      database: 'postgres',
-      ssl: false,
-      application_name: name,
-      connectionTimeoutMillis: HANDSHAKE_LIMIT,
-    });
+    const client = await newClient(this.#endpoint, name);
     const session: PostgresSession = { name, client, settled: Promise.resolve() };
-    client.on('error', () => {}); // every query reports its own failure
     client.once('end', () => {
       if (this.#connected === session) this.drop();
     });

@@ -34,7 +34,7 @@ it('finds rows with an end, rows locked by a transaction, and advisory locks, an
       'row of jobs (orders) locked_until',
       'row of jobs (orders) next_run',
     ]);
-    expect(leases['row of jobs (orders) locked_until']).toMatchObject({ value: expect.stringContaining('"locked by": "c1"') });
+    expect(leases['row of jobs (orders) locked_until']).toMatchObject({ value: expect.stringContaining('"locked by":"c1"') });
     // A renewal changes the version, but not the owner.
     await one.query("update jobs set version = version + 1, locked_until = now() + interval '9 s' where name = 'orders'");
     const { value } = leases['row of jobs (orders) locked_until'] as { value: string };

@@ -1,6 +1,8 @@
 /** Asks one PostgreSQL server. */
+
 import { randomBytes } from 'node:crypto';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
+import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';
@@ -16,8 +18,9 @@ import {
   type ServerProcess,
 } from '../../server.ts';
 import { PostgresConnection } from './connection.ts';
-import { findForeignLocks, isForeignLock } from './foreign-locks.ts';
+import { findForeignLocks, findRecords, readForeignLock } from './foreign-locks.ts';
 import { IS_HELD, IS_LOCKED, SESSION } from './schema.ts';
+import type { Query } from './tables.ts';
 
 /** Reads a lock of ours: an advisory lock or a locked row with its session, or a lease with its owner. */
 const LOOK = `select ${SESSION} as value, ${FOR_EVER} as pttl from pg_locks join pg_stat_activity using (pid)
@@ -35,6 +38,7 @@ const STAT_OF_SUPERUSER = "select pg_read_file('/proc/self/stat')";
 const IS_SUPERUSER = "select current_setting('is_superuser')::boolean";
 
 export class PostgresServer extends PostgresConnection implements Server {
+  readonly #ask: Query = (text) => this.call(text);
   #statQuery: string | undefined;
 
   async process(): Promise<ServerProcess> {
@@ -46,19 +50,20 @@ export class PostgresServer extends PostgresConnection implements Server {
     return exactReading(Number(await this.value('select 1000 * extract(epoch from clock_timestamp())')));
   }
 
-  #found(key?: string): ReturnType<typeof findForeignLocks> {
-    return findForeignLocks((text) => this.call(text), key);
-  }
-
   async observe(key: string): Promise<ObservedKey> {
-    if (isForeignLock(key)) return (await this.#found(key)).get(key) ?? null;
+    const lock = lockNameOf(key);
+    if (lock) return (await readForeignLock(this.#ask, lock)) ?? null;
     const [found] = await this.call(LOOK, key);
     return found ? { value: String(found['value']), pttl: Number(found['pttl']) } : null;
   }
 
   /** The names of foreign locks. */
   async keys(): Promise<readonly string[]> {
-    return [...(await this.#found()).keys()];
+    return [...(await findForeignLocks(this.#ask)).keys()];
+  }
+
+  async records(): Promise<readonly string[]> {
+    return [...(await findRecords(this.#ask)).keys()];
   }
 
   async connections(): Promise<readonly string[]> {

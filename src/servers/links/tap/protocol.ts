@@ -27,6 +27,8 @@ export interface ConnectionContext {
   /** A trap holds back the bytes of a request, and all that follow. */
   readonly toServer: Emit<Request>;
   readonly toClient: Emit<Reply>;
+  /** Must be called when `awaitsWatch` has ended. */
+  resume?(): void;
 }
 
 /** Reads one connection. It must emit all bytes in their order, and may keep an incomplete message until the rest has come. */
@@ -42,6 +44,8 @@ export interface Protocol {
   onClosed?(): void;
   /** Whether the server has yet to answer a request that the protocol has inserted. */
   awaitsOwnReply?(): boolean;
+  /** Whether further requests must wait, because the watch has yet to see what an earlier one did. */
+  awaitsWatch?(): boolean;
   /** The errors that the server could give to this request, which has not been passed on. */
   errorsFor?(request: Request): readonly ServerError[];
   /** Emits the error when its turn has come. @returns the bytes that the server gets in place of `bytes` */

@@ -55,12 +55,19 @@ export class TappedConnection {
     this.#sockets = { client, server };
     const shared = { isHeld: (piece: Piece<unknown>) => !this.#isConnected || traps.holds(this, piece), beforeSend: () => log.flush() };
     this.#lanes = {
-      client: new Lane<Request>({ ...shared, from: client, to: server, onPass: (piece) => this.#passRequest(piece) }),
+      client: new Lane<Request>({
+        ...shared,
+        isHeld: (piece) => shared.isHeld(piece) || this.#protocol.awaitsWatch?.() === true,
+        from: client,
+        to: server,
+        onPass: (piece) => this.#passRequest(piece),
+      }),
       server: new Lane<Reply>({ ...shared, from: server, to: client, onPass: (piece) => this.#passReply(piece) }),
     };
     const context: ConnectionContext = {
       ...name,
       newId,
+      resume: () => this.pass(),
       toServer: (bytes, message) => {
         const piece = { bytes, message };
         this.#lanes.client.add(piece);

@@ -1,5 +1,5 @@
 /** Reads one connection to Redis for the tap: it pairs requests with replies, marks the connection for the watch, and injects errors. */
-import type { ServerError } from '../../../../model/trap.ts';
+import type { RedisError } from '../../../../model/trap.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
@@ -20,7 +20,7 @@ import type { Sampler } from './sampler.ts';
 import type { Sender, Senders, SentRequest } from './senders.ts';
 import { Subscriptions } from './subscriptions.ts';
 
-const ERROR_TEXTS: Readonly<Record<Exclude<ServerError, 'NOSCRIPT'>, string>> = {
+const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
   READONLY: "You can't write against a read only replica.",
   LOADING: 'Redis is loading the dataset in memory',
   OOM: "command not allowed when used memory > 'maxmemory'.",
@@ -221,7 +221,7 @@ export class RedisProtocol implements Protocol {
     return this.#awaited.findLast((one): one is AwaitedReply => typeof one === 'object' && one.sent.request === request);
   }
 
-  errorsFor(request: Request): readonly ServerError[] {
+  errorsFor(request: Request): readonly RedisError[] {
     const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
     if (isUnderWay) return [];
     if (!command?.hasKeys || command.isInTransaction || SUBSCRIPTIONS.has(command.name) || command.name.endsWith('PUBLISH')) return [];
@@ -235,7 +235,7 @@ export class RedisProtocol implements Protocol {
     ];
   }
 
-  fail(request: Request, bytes: Buffer, error: ServerError): Buffer {
+  fail(request: Request, bytes: Buffer, error: RedisError): Buffer {
     const awaited = this.#awaitedOf(request);
     if (!awaited) return bytes;
     if (error === 'NOSCRIPT') {

@@ -1,0 +1,34 @@
+/** The names of the locks that custom locks hold on PostgreSQL. They serve as their keys. */
+
+/**
+ * - `advisory`: `advisory lock 42`.
+ * - `locked-row`: `row of jobs (orders)`, which a transaction has locked.
+ * - `lease-row`: `row of leases (orders) expires`, where that column has the end of a lease.
+ * - `record`: `record in locks (orders)`, a row that states no end. It may have the time of a heartbeat, a version, or only an owner.
+ */
+export type LockName =
+  | { readonly form: 'advisory'; readonly id: string }
+  | { readonly form: 'locked-row' | 'record'; readonly table: string; readonly id: string }
+  | { readonly form: 'lease-row'; readonly table: string; readonly id: string; readonly column: string };
+
+export const keyOf = (name: LockName): string => {
+  if (name.form === 'advisory') return `advisory lock ${name.id}`;
+  return `${name.form === 'record' ? 'record in' : 'row of'} ${name.table} (${name.id})${name.form === 'lease-row' ? ` ${name.column}` : ''}`;
+};
+
+/** Undefined for any other key, such as that of a built-in lock. */
+export const lockNameOf = (key: string): LockName | undefined => {
+  const number = /^advisory lock (.+)/.exec(key)?.[1];
+  if (number !== undefined) return { form: 'advisory', id: number };
+  const [, start, table, id = '', column] = /^(row of|record in) ((?:"[^"]*"|[^ "])+) \((.*)\)(?: (.+))?$/s.exec(key) ?? [];
+  if (table === undefined) return undefined;
+  return column === undefined
+    ? { form: start === 'row of' ? 'locked-row' : 'record', table, id }
+    : { form: 'lease-row', table, id, column };
+};
+
+/** For a sentence, in which a column such as `expires` would read as its verb. */
+export const keyInWords = (key: string): string => {
+  const lock = lockNameOf(key);
+  return lock?.form === 'lease-row' ? `the lease in ${lock.table} (${lock.id})` : key;
+};

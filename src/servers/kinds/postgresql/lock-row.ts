@@ -1,0 +1,37 @@
+/** Reads from the fields of a lock's row whose it is, and whether it is free. */
+import { decodeLock, namesOwner, type StoredFields } from '../../../history/stored-lock.ts';
+import type { Table } from './tables.ts';
+
+export interface LockRow {
+  /** Its fields as JSON, without the times and counters that a renewal changes. */
+  readonly value: string;
+  /** The fields that name its holder, or `value` if none is known to. */
+  readonly holder: string;
+  /** A release may clear the owner or a flag, and leave the time as it is. */
+  readonly isFree: boolean;
+}
+
+/** Columns that name a holder if no column is called like an owner. */
+const PROCESS =
+  /^(?:lock(?:ed)?_?)?(?:worker|instance|node|client|process|session|host|locker|runner|pid|(?:acquired|owned|taken|leased)_?by)_?(?:id|name)?$/i;
+const FLAG = /^(?:is_?)?(?:locked|held|taken|acquired|busy|in_?use)$/i;
+const STATE = /^(?:lock_?)?(?:state|status)$/i;
+const FREE = /^(?:free|unlocked|released|available)$/i;
+const TIME = /^\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?$/;
+
+export const readLockRow = (fields: StoredFields, { types, known_by: knownBy }: Table): LockRow => {
+  const all = Object.entries(fields);
+  // A numeric token counts the grants.
+  const candidates = all.filter(([name, field]) => !knownBy.includes(name) && !(typeof field === 'number' && /token/i.test(name)));
+  const named = candidates.filter(([name]) => namesOwner(name));
+  const owners = named.length > 0 ? named : candidates.filter(([name]) => PROCESS.test(name));
+  const isChanging = ([name, field]: (typeof all)[number]): boolean =>
+    /^(?:timestamp|interval|smallint|integer|bigint|numeric|real|double)/.test(types[name] ?? '') || TIME.test(String(field));
+  const lasting = Object.fromEntries(all.filter((field) => owners.includes(field) || !isChanging(field)));
+  const value = JSON.stringify(lasting);
+  const isMarkedFree = candidates.some(
+    ([name, field]) => (FLAG.test(name) && (field === false || field === 0)) || (STATE.test(name) && FREE.test(String(field))),
+  );
+  const isCleared = owners.length > 0 ? owners.every(([, field]) => (field ?? '') === '') : decodeLock(fields, 0).isFree;
+  return { value, holder: owners.length > 0 ? JSON.stringify(owners) : value, isFree: isMarkedFree || isCleared };
+};

@@ -1,0 +1,71 @@
+/** The user's tables, and the SQL that reads a row of any shape: its name, its fields, and the time in a column. */
+import type { Row } from './client.ts';
+
+export type Query = (text: string) => Promise<readonly Row[]>;
+
+export interface Table {
+  readonly name: string;
+  /** The columns that name a row. Empty without a unique index. */
+  readonly known_by: readonly string[];
+  /** By column. */
+  readonly types: Readonly<Record<string, string>>;
+}
+
+/**
+ * A generated id changes with each INSERT, so another unique index names a lock better. Tables that cannot be read are left out: a standby has no
+ * unlogged rows, and readers wait for a lock on a whole table, even for one that is not granted yet.
+ */
+const TABLES = `select c.oid::regclass::text as name,
+  array(select attname::text from pg_attribute where attrelid = c.oid and attnum = any (
+    (select indkey from pg_index where indrelid = c.oid and indisunique and indpred is null and indexprs is null
+      order by (select bool_and(atthasdef or attidentity <> '' or atttypid = 'uuid'::regtype) from pg_attribute
+        where attrelid = c.oid and attnum = any (indkey)), indisprimary desc, indexrelid limit 1)::int2[]) order by attnum) as known_by,
+  (select coalesce(json_object_agg(attname, atttypid::regtype), '{}') from pg_attribute
+    where attrelid = c.oid and attnum > 0 and not attisdropped) as types
+from pg_class c join pg_namespace n on n.oid = relnamespace
+where relkind = 'r' and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'
+and (relpersistence = 'p' or not pg_is_in_recovery()) and has_table_privilege(c.oid, 'select') and has_schema_privilege(n.oid, 'usage')
+and not exists (select from pg_locks where locktype = 'relation' and relation = c.oid and mode = 'AccessExclusiveLock')`;
+
+export const readTables = async (ask: Query): Promise<readonly Table[]> => (await ask(TABLES)) as readonly (Row & Table)[];
+
+const columnOf = (row: string, name: string): string => `${row}."${name.replaceAll('"', '""')}"`;
+
+/** In all of these, `row` is the row's alias. */
+export const idSql = ({ known_by: knownBy }: Table, row: string): string =>
+  `concat_ws(', ', ${knownBy.map((column) => columnOf(row, column)).join() || "''"})`;
+
+/** A JSON object, with a digest in place of each long value. */
+export const fieldsSql = (row: string): string =>
+  `(select jsonb_object_agg(k, case when length(v::text) > 120 then to_jsonb(md5(v::text)) else v end) from jsonb_each(to_jsonb(${row})) as its_field (k, v))`;
+
+/** The server's time in Unix milliseconds. */
+export const NOW_SQL = "(1000 * date_part('epoch', clock_timestamp()))";
+
+const DAY = 86_400_000;
+/** Time zones differ by multiples of 15 minutes. A time without zone that is further off is probably in another time zone. */
+const ELSEWHERE = 900_000;
+const ISO_TIME = "'^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9:.]{8,}(Z|[+-][0-9:]+)$'";
+
+export interface TimeColumn {
+  /** Its time in Unix milliseconds, or null. */
+  readonly sql: string;
+  /** A finite time that is further ahead is no end of a lease. */
+  readonly furthest?: number;
+}
+
+/** Undefined if the column holds no times. Whole seconds do not count: they leave open in which second the lock regards its lease as over. */
+export const timeIn = ({ types }: Table, name: string, row: string): TimeColumn | undefined => {
+  const [column, type = ''] = [columnOf(row, name), types[name]];
+  const epochOf = (time: string): string => `(1000 * date_part('epoch', ${time}))`;
+  if (type === 'timestamp with time zone') return { sql: epochOf(column) };
+  if (type === 'timestamp without time zone') return { sql: epochOf(column), furthest: ELSEWHERE };
+  if (['bigint', 'numeric', 'double precision'].includes(type)) {
+    const unit = `case when ${column} > 1e17 then 1e-6 when ${column} > 1e14 then 1e-3 when ${column} > 1e11 then 1 else ${type === 'bigint' ? 0 : 1_000} end`;
+    return { sql: `(${column} * ${unit})::float8`, furthest: DAY };
+  }
+  const mayBeTime = ['text', 'character varying'].includes(type) && /until|expir|deadline|end/i.test(name);
+  return mayBeTime
+    ? { sql: `(case when ${column} ~ ${ISO_TIME} then ${epochOf(`${column}::timestamptz`)} end)`, furthest: DAY }
+    : undefined;
+};

@@ -1,0 +1,96 @@
+/**
+ * PostgreSQL's errors: their names, and how the tap provokes one. The server gets a statement that fails in place of the real one, so it aborts the
+ * transaction and skips the rest of a pipeline by itself. The tap changes only the error's code and message.
+ */
+import { POSTGRES_ERRORS, type PostgresError } from '../../../../model/trap.ts';
+import type { Reply } from '../../../links/tap/protocol.ts';
+import type { Statement } from './statement.ts';
+import { encode } from './wire.ts';
+
+/** As ReadyForQuery reports it. */
+export type TransactionState = 'idle' | 'open' | 'failed';
+
+const CONDITIONS: Readonly<Record<string, string>> = {
+  '08P01': 'protocol_violation',
+  '23505': 'unique_violation',
+  '25006': 'read_only_sql_transaction',
+  '25P02': 'in_failed_sql_transaction',
+  '25P03': 'idle_in_transaction_session_timeout',
+  '26000': 'invalid_sql_statement_name',
+  '40001': 'serialization_failure',
+  '40P01': 'deadlock_detected',
+  '42P01': 'undefined_table',
+  '42P05': 'duplicate_prepared_statement',
+  '53300': 'too_many_connections',
+  '55P03': 'lock_not_available',
+  '57014': 'query_canceled',
+  '57P01': 'admin_shutdown',
+  '57P03': 'cannot_connect_now',
+  '57P05': 'idle_session_timeout',
+};
+
+/** The server's message may quote values, so it is not recorded. */
+export const errorReply = (code: string): Reply => ({
+  text: `${code} ${CONDITIONS[code] ?? 'error'}`,
+  error: true,
+  ...(code === '57P03' && { errorKind: 'unready' }),
+  // An INSERT or NOWAIT finds the lock taken in this way.
+  ...((code === '23505' || code === '55P03') && { refused: true }),
+});
+
+interface ProvokedError {
+  readonly fits: (statement: Statement, state: TransactionState) => boolean;
+  /** Absent: the server's own error is the right one. */
+  readonly report?: readonly [code: string, message: string];
+}
+
+/** An operator can set the timeouts and the isolation level for all sessions, so the session's own settings do not matter. */
+const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
+  'serialization-failure': {
+    fits: ({ writes, commits }, state) => writes || (commits && state === 'open'),
+    report: ['40001', 'could not serialize access due to read/write dependencies among transactions'],
+  },
+  deadlock: { fits: ({ mayWait }) => mayWait, report: ['40P01', 'deadlock detected'] },
+  'statement-timeout': {
+    fits: ({ mayWait, namesTable, unlocks }) => mayWait || (namesTable && !unlocks),
+    report: ['57014', 'canceling statement due to statement timeout'],
+  },
+  'lock-timeout': { fits: ({ mayWait }) => mayWait, report: ['55P03', 'canceling statement due to lock timeout'] },
+  'terminated-backend': { fits: () => true },
+  'read-only': { fits: ({ writes }) => writes, report: ['25006', 'cannot execute this statement in a read-only transaction'] },
+};
+
+export const errorsFor = (statement: Statement, state: TransactionState): PostgresError[] =>
+  state === 'failed' ? [] : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, state));
+
+/** No portal or statement has this name. */
+const NAME = 'redlock_chaos';
+const NO_SUCH_PORTAL = '34000';
+const EXECUTE = encode('E', `${NAME}\0\0\0\0\0`);
+const ROLLBACK = [
+  encode('P', `${NAME}\0rollback\0\0\0`),
+  encode('B', `${NAME}\0${NAME}\0\0\0\0\0\0\0`),
+  EXECUTE,
+  encode('C', `S${NAME}\0`),
+];
+
+export interface Substitute {
+  /** In place of the Query or Execute message. */
+  readonly bytes: Buffer;
+  /** The types of the replies that the client must not see, in their order. They come just before the error. */
+  readonly hidden: string;
+  /** The error for the client, given the code of the server's. Undefined: the server's own. */
+  errorFor(code: string): Buffer | undefined;
+}
+
+export const substituteFor = ({ sql, commits, kind }: Statement, error: PostgresError, isSimple: boolean): Substitute => {
+  const { report } = ERRORS[error];
+  const errorFor = (code: string): Buffer | undefined =>
+    report && code === NO_SUCH_PORTAL ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`) : undefined;
+  const query = (text: string, hidden = ''): Substitute => ({ bytes: encode('Q', `${text}\0`), hidden, errorFor });
+  if (!report) return query('do $$ begin perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(1); end $$');
+  // A COMMIT that fails ends its transaction.
+  if (commits && kind === 'control')
+    return isSimple ? query(`rollback; close ${NAME}`, 'C') : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };
+  return isSimple ? query(`${/^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? ''}close ${NAME}`) : { bytes: EXECUTE, hidden: '', errorFor };
+};

@@ -1,0 +1,284 @@
+/**
+ * Reads one connection to PostgreSQL or PgBouncer. A request is a simple query, or an Execute with the messages that prepare it. Its reply is the
+ * command's tag or the error's code. Parameters and rows pass unread, except for the boolean of an advisory function.
+ */
+import type { Topic } from '../../../../model/conversation.ts';
+import type { PostgresError } from '../../../../model/trap.ts';
+import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/tap/protocol.ts';
+import { RecentMap } from '../../../links/tap/recent-map.ts';
+import { errorReply, errorsFor, type Substitute, substituteFor, type TransactionState } from './errors.ts';
+import { MARK, type SentStatement, type Session, type Sessions } from './sessions.ts';
+import { protocolStep, type Statement, shortened } from './statement.ts';
+import { booleanIn, HEADER, MessageBuffer, reportIn, stringsOf, typeOf } from './wire.ts';
+
+export interface ProtocolOptions {
+  readonly sessions: Sessions;
+  readonly describe: (sql: string) => Statement;
+  readonly topicOf: (statement: Statement) => Topic;
+  /** The shapes whose errors the history has. */
+  readonly listed: Set<string>;
+}
+
+/** A request that awaits its reply. */
+interface Pending extends SentStatement {
+  /** Its Query or Execute. */
+  readonly message: Buffer | undefined;
+  /** Where that begins in the request's bytes. */
+  readonly offset: number;
+  /** ReadyForQuery completes its reply. Otherwise its first tag does. */
+  readonly endsWhenReady: boolean;
+  readonly tags: string[];
+  answer?: boolean | undefined;
+  substitute?: Substitute;
+}
+
+/** Stands in the queue for each ReadyForQuery that is due. */
+const READY = 'ready';
+
+const [CANCEL_CODE, SSL_CODE, GSS_CODE] = [80_877_102, 80_877_103, 80_877_104];
+const CONNECT = protocolStep('connect');
+const CANCEL = protocolStep('cancel', 'cancel the running statement');
+const DISCONNECT: Statement = { ...protocolStep('disconnect'), mayRelease: true };
+const UNKNOWN: Statement = { ...protocolStep('call', 'call a function or a cursor'), kind: 'work' };
+const STATES: Readonly<Record<string, TransactionState>> = { I: 'idle', T: 'open', E: 'failed' };
+const NAMES_REMEMBERED = 5_000;
+
+const sizeOf = (messages: readonly Buffer[]): number => messages.reduce((sum, { length }) => sum + length, 0);
+
+export class PostgresProtocol implements Protocol {
+  readonly #context: ConnectionContext;
+  readonly #options: ProtocolOptions;
+  readonly #session: Session;
+  readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
+  /** Messages that are read, and wait for the rest of their request or reply. */
+  readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
+  readonly #prepared = new RecentMap<string, Statement>(NAMES_REMEMBERED);
+  readonly #portals = new RecentMap<string, Statement>(NAMES_REMEMBERED);
+  readonly #queue: (Pending | typeof READY)[] = [];
+  readonly #pendingOf = new WeakMap<Request, Pending>();
+  /** The request among the client's waiting messages. */
+  #request: Request | undefined;
+  /** The statement among them that is parsed, and not executed. */
+  #parsed: Statement | undefined;
+  #hasStarted = false;
+  #asksForEncryption = false;
+  #state: TransactionState = 'idle';
+
+  constructor(context: ConnectionContext, options: ProtocolOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#session = { by: context.by, unsettled: [], isHolder: false, isClosed: false, resume: () => context.resume?.() };
+  }
+
+  fromClient(chunk: Buffer): void {
+    const input = this.#input.client;
+    input.add(chunk);
+    for (let message = input.peekMessage(this.#hasStarted); message; message = input.peekMessage(this.#hasStarted)) {
+      const isLast = this.#hasStarted ? this.#readRequest(message) : this.#readStartup(message);
+      input.skip(message);
+      this.#output.client.push(message);
+      if (isLast) this.#emitRequest();
+    }
+    if (this.#request) this.#emitRequest();
+  }
+
+  #readStartup(message: Buffer): true {
+    const code = message.readInt32BE(4);
+    if (code === SSL_CODE || code === GSS_CODE) this.#asksForEncryption = true;
+    else if (code === CANCEL_CODE) this.#begin(CANCEL, true);
+    else if (code >> 16 !== 3) throw new Error('an unknown version of the protocol');
+    else {
+      this.#hasStarted = true;
+      this.#begin(CONNECT, true);
+    }
+    return true;
+  }
+
+  /** @returns whether the client may now wait for the server */
+  #readRequest(message: Buffer): boolean {
+    const type = typeOf(message);
+    // A Sync or Flush travels with its statement, which has no reply without it.
+    if (this.#request && !'SHC'.includes(type)) this.#emitRequest();
+    const [first = '', second = ''] = 'PBEQ'.includes(type) ? stringsOf(message, 2) : [];
+    switch (type) {
+      case 'P':
+        this.#parsed = this.#options.describe(second);
+        this.#prepared.set(first, this.#parsed);
+        break;
+      case 'B':
+        this.#portals.set(first, this.#prepared.get(second) ?? UNKNOWN);
+        break;
+      case 'E':
+        this.#begin(this.#portals.get(first) ?? UNKNOWN, false, message);
+        break;
+      case 'S':
+        if (this.#parsed) this.#begin(protocolStep('prepare', `prepare ${this.#parsed.sql}`), true);
+        else this.#queue.push(READY);
+        break;
+      case 'Q':
+        this.#begin(this.#options.describe(first), true, message);
+        break;
+      case 'F':
+        this.#begin(UNKNOWN, true);
+        break;
+      case 'X':
+        this.#begin(DISCONNECT, true);
+    }
+    return !'PBDEC'.includes(type);
+  }
+
+  #begin(statement: Statement, endsWhenReady: boolean, message?: Buffer): void {
+    const { sql, shape, commits, unlocks, mayRelease } = statement;
+    const [id, offset] = [this.#context.newId(), sizeOf(this.#output.client)];
+    const pending: Pending = { by: this.#context.by, request: id, statement, message, offset, endsWhenReady, tags: [] };
+    this.#queue.push(pending);
+    if (endsWhenReady) this.#queue.push(READY);
+    this.#parsed = undefined;
+    const topic = statement === CANCEL || (mayRelease && this.#session.isHolder) ? 'lock' : this.#options.topicOf(statement);
+    const isNew = message !== undefined && !this.#options.listed.has(shape);
+    this.#options.listed.add(shape);
+    this.#request = {
+      id,
+      topic,
+      text: shortened(sql) || shape,
+      shape,
+      ...(isNew && { errors: errorsFor(statement, 'open') }),
+      ...(commits && { commits }),
+      ...(unlocks && { unlocks }),
+      ...(shape.startsWith('LISTEN') && { listens: true }),
+    };
+    this.#pendingOf.set(this.#request, pending);
+  }
+
+  #emitRequest(): void {
+    const request = this.#request;
+    this.#request = undefined;
+    this.#context.toServer(Buffer.concat(this.#output.client.splice(0)), request);
+  }
+
+  fromServer(chunk: Buffer): void {
+    const input = this.#input.server;
+    input.add(chunk);
+    const answer = this.#asksForEncryption ? input.peek(1) : undefined;
+    if (answer) {
+      if ('SG'.includes(typeOf(answer))) throw new Error('the connection is encrypted');
+      this.#asksForEncryption = false;
+      if (typeOf(answer) === 'N') {
+        input.skip(answer);
+        this.#output.server.push(answer);
+      }
+    }
+    for (let message = input.peekMessage(); message; message = input.peekMessage()) {
+      input.skip(message);
+      this.#output.server.push(message);
+      this.#readReply(message);
+    }
+    if (this.#output.server.length > 0 && !this.#current?.substitute?.hidden) this.#emitReply();
+  }
+
+  /** The request that the server is answering. */
+  get #current(): Pending | undefined {
+    const [first] = this.#queue;
+    return first === READY ? undefined : first;
+  }
+
+  #readReply(message: Buffer): void {
+    const [type, pending] = [typeOf(message), this.#current];
+    if (type === 'Z') this.#readReady(message);
+    else if (type === 'E') this.#readError(message, pending);
+    else if (type === 'N') this.#readNotice(message, pending);
+    else if (type === 'K') this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
+    else if (type === 'A') this.#emitReply({ text: 'notification' });
+    else if (!pending || pending.substitute) return;
+    else if (type === 'D' && pending.statement.shape.includes('advisory')) pending.answer ??= booleanIn(message);
+    // The server ignores a Sync while it reads the data of a COPY.
+    else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) this.#queue.splice(1, 1);
+    else if ('CIs'.includes(type)) {
+      const [tag = type === 's' ? 'some rows' : 'OK'] = stringsOf(message, 1);
+      pending.tags.push(tag);
+      if (tag === 'BEGIN') this.#state = 'open';
+      if (!pending.endsWhenReady) this.#answer(pending, this.#resultOf(pending));
+    }
+  }
+
+  #readReady(message: Buffer): void {
+    this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
+    for (let pending = this.#current; pending; pending = this.#current)
+      this.#answer(pending, pending.endsWhenReady ? this.#resultOf(pending) : { text: 'skipped after an error', error: true });
+    this.#queue.shift();
+  }
+
+  #readError(message: Buffer, pending: Pending | undefined): void {
+    const substitute = pending?.substitute;
+    const replaced = substitute?.errorFor(reportIn(message).code);
+    if (substitute && replaced) {
+      const output = this.#output.server;
+      output.splice(-1, 1, replaced);
+      for (const type of substitute.hidden) {
+        const at = output.findLastIndex((other) => typeOf(other) === type);
+        if (at >= 0) output.splice(at, 1);
+      }
+    }
+    const reply: Reply = { ...errorReply(reportIn(replaced ?? message).code), ...(substitute && { injected: true }) };
+    // A request that a trap holds back cannot be the cause.
+    if (pending && this.#session.unsettled.includes(pending)) this.#answer(pending, reply);
+    else this.#emitReply(reply);
+  }
+
+  #readNotice(message: Buffer, pending: Pending | undefined): void {
+    const { code, text } = reportIn(message);
+    if (code !== MARK) return;
+    this.#output.server.pop();
+    if (pending) this.#options.sessions.marked(text, pending);
+  }
+
+  #resultOf({ tags, answer, statement }: Pending): Reply {
+    const counts = tags.filter((tag) => /\d$/.test(tag));
+    const isRefused = answer === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
+    const awaitsCommit = this.#state === 'open' && statement.writes && !counts.every((tag) => tag.startsWith('SELECT'));
+    return {
+      text: answer === undefined ? tags.join('; ') || 'OK' : String(answer),
+      ...(isRefused ? { refused: true } : awaitsCommit && { deferred: true }),
+    };
+  }
+
+  #answer(pending: Pending, reply: Reply): void {
+    this.#queue.shift();
+    this.#options.sessions.replied(this.#session, pending, reply);
+    this.#emitReply({ request: pending.request, ...reply });
+  }
+
+  #emitReply(reply?: Reply): void {
+    this.#context.toClient(Buffer.concat(this.#output.server.splice(0)), reply);
+  }
+
+  unread(side: 'client' | 'server'): Buffer {
+    return Buffer.concat([...this.#output[side].splice(0), ...this.#input[side].takeAll()]);
+  }
+
+  onPassed(request: Request): void {
+    const pending = this.#pendingOf.get(request);
+    if (pending) this.#options.sessions.sent(this.#session, pending);
+  }
+
+  onClosed(): void {
+    this.#options.sessions.closed(this.#session);
+  }
+
+  awaitsWatch(): boolean {
+    return this.#options.sessions.mustWait(this.#session);
+  }
+
+  errorsFor(request: Request): readonly PostgresError[] {
+    const pending = this.#pendingOf.get(request);
+    return pending?.message ? errorsFor(pending.statement, this.#state) : [];
+  }
+
+  fail(request: Request, bytes: Buffer, error: PostgresError): Buffer {
+    const pending = this.#pendingOf.get(request);
+    if (!pending?.message) return bytes;
+    const { statement, message, offset, endsWhenReady } = pending;
+    pending.substitute = substituteFor(statement, error, endsWhenReady);
+    return Buffer.concat([bytes.subarray(0, offset), pending.substitute.bytes, bytes.subarray(offset + message.length)]);
+  }
+}

@@ -1,0 +1,52 @@
+/** The tap on PostgreSQL: it reads the statements of every connection, and watches the lock that the preflight has found. */
+import type { Topic } from '../../../../model/conversation.ts';
+import { type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
+import type { OpenKindTap, TappedServer } from '../../../links/tap/protocol.ts';
+import { RecentMap } from '../../../links/tap/recent-map.ts';
+import { PostgresProtocol } from './postgres-protocol.ts';
+import { belongsToSession, ServerWatch } from './server-watch.ts';
+import { Sessions } from './sessions.ts';
+import { describeStatement, type Statement } from './statement.ts';
+
+const STATEMENTS_REMEMBERED = 500;
+
+/** A statement may belong to the lock unless it only names other tables. */
+const topicAmong = (locks: readonly LockName[]): ((statement: Statement) => Topic) => {
+  const words = locks.flatMap((lock) => ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : ['advisory', 'pg_locks']));
+  return ({ kind, namesTable, sql }) => {
+    if (kind === 'ping') return 'heartbeat';
+    const isElsewhere = namesTable && words.length > 0 && !words.some((word) => sql.toLowerCase().includes(word));
+    return kind === 'setup' || isElsewhere ? 'other' : 'lock';
+  };
+};
+
+/** Rows without a unique index cannot be told apart. Behind PgBouncer, a session belongs to no contender. */
+const canWatch = (lock: LockName, { role }: TappedServer): boolean => lock.id !== '' && !(role === 'pooled' && belongsToSession(lock));
+
+export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) => {
+  const locks = keys.exact.flatMap((key) => lockNameOf(key) ?? []);
+  const sessionsOn = new Map<string, Sessions>();
+  const watches = servers.flatMap((server) => {
+    const [{ name: node, admin }, sessions] = [server, new Sessions()];
+    sessionsOn.set(node, sessions);
+    const isWatched = admin && locks.length > 0 && locks.every((lock) => canWatch(lock, server));
+    return isWatched ? [new ServerWatch({ node, admin, locks, sessions, clock, write })] : [];
+  });
+  const statements = new RecentMap<string, Statement>(STATEMENTS_REMEMBERED);
+  const describe = (sql: string): Statement => {
+    const statement = statements.get(sql) ?? describeStatement(sql);
+    statements.set(sql, statement);
+    return statement;
+  };
+  const shared = { describe, topicOf: topicAmong(locks), listed: new Set<string>() };
+  return {
+    protocol: (connection) => new PostgresProtocol(connection, { sessions: sessionsOn.get(connection.node) as Sessions, ...shared }),
+    watch: {
+      attached: Promise.all(watches.map(({ attached }) => attached)).then(() => {}),
+      caughtUp: async () => void (await Promise.all(watches.map((watch) => watch.caughtUp()))),
+      close() {
+        for (const watch of watches) watch.close();
+      },
+    },
+  };
+};

@@ -1,0 +1,120 @@
+/**
+ * Follows the row of a lease through a trigger. Its notifications come in the order of commits, and only for what was committed. The trigger also sends
+ * a notice down the author's own connection, which names the statement even behind PgBouncer.
+ */
+import type { StoredFields } from '../../../../history/stored-lock.ts';
+import { type Millis, millis, type Nanos, nanos } from '../../../../model/time.ts';
+import { readLockRow } from '../lock-row.ts';
+import { quoted } from '../schema.ts';
+import { fieldsSql, idSql, NOW_SQL, type Table, timeIn } from '../tables.ts';
+import type { FollowerContext, Look } from './follower.ts';
+import { type Author, RowChanges, type RowVersion } from './row-changes.ts';
+import { MARK, type Sessions } from './sessions.ts';
+
+export interface WatchedRow {
+  readonly table: Table;
+  readonly id: string;
+  /** The column with the end of the lease. */
+  readonly column: string | undefined;
+}
+
+/** JSON has an infinite end as a string. */
+type StoredRow = { readonly fields: StoredFields; readonly end: number | string | null } | null;
+
+interface Commit {
+  readonly mark: string;
+  readonly pid: number;
+  readonly at: number;
+  readonly row: StoredRow;
+}
+
+/** A fault may hold back the notice that names the author. */
+const MARK_LIMIT: Nanos = nanos(100);
+const CLOCK_INTERVAL: Millis = 20;
+
+const isRowSql = ({ table, id }: WatchedRow, row: string): string => `${idSql(table, row)} = ${quoted(id)}`;
+
+const rowSql = ({ table, column }: WatchedRow, row: string): string =>
+  `jsonb_build_object('fields', ${fieldsSql(row)}, 'end', ${column === undefined ? "'Infinity'" : (timeIn(table, column, row)?.sql ?? 'null')})`;
+
+/** No error may reach the user's statement, such as that of a payload over 8,000 bytes. An empty payload says that a change is missing. */
+const triggerSql = (row: WatchedRow, name: string): string => {
+  const body = `declare its_mark text := gen_random_uuid(); is_there boolean;
+begin
+  is_there := tg_op <> 'DELETE' and ${isRowSql(row, 'new')};
+  if is_there or (tg_op <> 'INSERT' and ${isRowSql(row, 'old')}) then
+    perform pg_notify('${name}', jsonb_build_object('mark', its_mark, 'pid', pg_backend_pid(), 'at', ${NOW_SQL},
+      'row', case when is_there then ${rowSql(row, 'new')} end)::text);
+    raise info using errcode = '${MARK}', message = its_mark;
+  end if;
+  return null;
+exception when others then
+  perform pg_notify('${name}', '');
+  return null;
+end`;
+  return `create or replace function redlock_chaos.${name}() returns trigger language plpgsql as ${quoted(body)};
+create or replace trigger ${name} after insert or update or delete on ${row.table.name} for each row execute function redlock_chaos.${name}()`;
+};
+
+/** Undefined while several statements can be the author, and its notice may still come. */
+const authorOf = ({ mark, pid }: Commit, sessions: Sessions, mayWait: boolean): Author | undefined => {
+  const [marked, session] = [sessions.byMark.get(mark), sessions.byBackend.get(pid)];
+  const running = (session ? [session] : [...sessions.active]).flatMap(({ unsettled }) => unsettled);
+  const [sent, ...others] = marked ? [marked] : running.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
+  if (sent && others.length === 0 && (marked || session || !mayWait))
+    return { by: sent.by, request: sent.request, shape: sent.statement.shape };
+  return mayWait ? undefined : { ...(session && { by: session.by }) };
+};
+
+export const followRow = async (watched: WatchedRow, { client, name, sessions, clock, write }: FollowerContext): Promise<Look> => {
+  const { table } = watched;
+  // TRUNCATE and DROP fire no row trigger, but they change the table's file.
+  const status = `select ${NOW_SQL} as now, (select pg_relation_filenode(tgrelid) from pg_trigger
+where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tgenabled = 'O') as file`;
+  const readStatus = async (): Promise<{ now: number; file: number | null; at: Nanos }> => ({
+    ...(await client.query({ name, text: status })).rows[0],
+    at: clock.now(),
+  });
+  const notifications: { readonly payload: string; readonly at: Nanos }[] = [];
+  client.on('notification', ({ channel, payload = '' }) => {
+    if (channel !== name) return;
+    notifications.push({ payload, at: clock.now() });
+    sessions.onNews();
+  });
+  if ((await readStatus()).file === null) await client.query(triggerSql(watched, name));
+  await client.query(`listen ${name}`);
+
+  const versionOf = (row: StoredRow | undefined): RowVersion | undefined =>
+    row ? { ...readLockRow(row.fields, table), content: JSON.stringify(row.fields), end: Number(row.end) } : undefined;
+  const listing = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isRowSql(watched, 'its_row')}`;
+  let listed: RowVersion | undefined;
+  let last: Awaited<ReturnType<typeof readStatus>>;
+  // A commit during the listing may be older or newer than the listed row.
+  do {
+    notifications.length = 0;
+    listed = versionOf((await client.query(listing)).rows[0]?.row);
+    last = await readStatus();
+  } while (notifications.length > 0);
+
+  const [{ file }, changes] = [last, new RowChanges(write)];
+  /** @returns whether all commits so far are written */
+  const writeCommits = (): boolean => {
+    for (let [next] = notifications; next; [next] = notifications) {
+      if (next.payload === '') throw new Error('the trigger could not report a change');
+      const commit: Commit = JSON.parse(next.payload);
+      const author = authorOf(commit, sessions, clock.now() - next.at < MARK_LIMIT);
+      if (!author) return false;
+      notifications.shift();
+      changes.committed(versionOf(commit.row), author, commit.at, Math.max(commit.at, last.now + millis(clock.now() - last.at)));
+    }
+    return true;
+  };
+  return async () => {
+    if (listed) changes.committed(listed, {}, last.now, last.now);
+    listed = undefined;
+    if (!writeCommits() || millis(clock.now() - last.at) < CLOCK_INTERVAL) return;
+    last = await readStatus();
+    if (last.file !== file) throw new Error('the table was emptied or replaced');
+    if (writeCommits()) changes.passTo(last.now);
+  };
+};

@@ -1,0 +1,115 @@
+/** Watches the locks of a run on one PostgreSQL, from the moment when it is a primary and has their tables. */
+import { createHash } from 'node:crypto';
+import type { Client } from 'pg';
+import { pause } from '../../../../model/deadline.ts';
+import { keyOf, type LockName } from '../../../../model/postgres-lock.ts';
+import type { Millis } from '../../../../model/time.ts';
+import type { Endpoint } from '../../../../model/topology.ts';
+import { keepAttached } from '../../../links/tap/keep-attached.ts';
+import type { KeyWatch, KindContext } from '../../../links/tap/protocol.ts';
+import { newClient } from '../client.ts';
+import { LOCK_TIMEOUT } from '../foreign-locks.ts';
+import { quoted } from '../schema.ts';
+import { readTables } from '../tables.ts';
+import type { FollowerContext, Look } from './follower.ts';
+import { followRow } from './row-lock.ts';
+import { followSessionLock } from './session-lock.ts';
+import type { Sessions } from './sessions.ts';
+
+/** A lease or a session ends without a statement. */
+const LOOK_INTERVAL: Millis = 40;
+
+export const belongsToSession = ({ form }: LockName): boolean => form === 'advisory' || form === 'locked-row';
+
+export interface WatchOptions extends Pick<KindContext, 'clock' | 'write'> {
+  readonly node: string;
+  readonly admin: Endpoint;
+  readonly locks: readonly LockName[];
+  readonly sessions: Sessions;
+}
+
+export class ServerWatch implements KeyWatch {
+  readonly attached: Promise<void>;
+  readonly #options: WatchOptions;
+  readonly #closed = new AbortController();
+  #client: Client | undefined;
+  /** Called after the next look. Undefined while the watch is off. */
+  #onLooked: (() => void)[] | undefined;
+
+  constructor(options: WatchOptions) {
+    this.#options = options;
+    this.attached = keepAttached(this.#closed.signal, (onAttached) => this.#watch(onAttached));
+  }
+
+  async #watch(onAttached: () => void): Promise<void> {
+    const { admin, locks } = this.#options;
+    const client = await newClient(admin, 'redlock-chaos watch');
+    this.#client = client;
+    try {
+      await client.connect();
+      await client.query(`set ${LOCK_TIMEOUT}; set synchronous_commit = local`);
+      const tables = locks.flatMap((lock) => ('table' in lock ? ` and to_regclass(${quoted(lock.table)}) is not null` : []));
+      const isReady = { name: 'ready', text: `select where not pg_is_in_recovery()${tables.join('')}` };
+      while ((await client.query(isReady)).rowCount === 0) {
+        // The contenders may be the ones that create the table.
+        onAttached();
+        await pause(LOOK_INTERVAL, this.#closed.signal);
+      }
+      const looks: Look[] = [];
+      for (const lock of locks) looks.push(await this.#follow(lock, client));
+      await this.#keepLooking(looks, onAttached);
+    } finally {
+      client.connection.stream.destroy();
+    }
+  }
+
+  async #follow(lock: LockName, client: Client): Promise<Look> {
+    const { node, sessions, clock, write } = this.#options;
+    const key = keyOf(lock);
+    const name = `redlock_chaos_${createHash('sha256').update(key).digest('hex').slice(0, 8)}`;
+    const context: FollowerContext = { client, name, sessions, clock, write: (change) => write({ type: 'change', node, key, ...change }) };
+    if (lock.form === 'advisory') return followSessionLock(lock.id, undefined, context);
+    const table = (await readTables(async (text) => (await client.query(text)).rows)).find((one) => one.name === lock.table);
+    if (!table) throw new Error(`${lock.table} cannot be read now`);
+    if (lock.form === 'locked-row') return followSessionLock(lock.id, table, context);
+    return followRow({ table, id: lock.id, column: lock.form === 'lease-row' ? lock.column : undefined }, context);
+  }
+
+  async #keepLooking(looks: readonly Look[], onAttached: () => void): Promise<void> {
+    const { node, locks, sessions, write } = this.#options;
+    const timer = setInterval(() => sessions.onNews(), LOOK_INTERVAL);
+    this.#onLooked = [onAttached];
+    sessions.awaitLooks(locks.some(belongsToSession));
+    write({ type: 'watch', node, state: 'on' });
+    try {
+      while (!this.#closed.signal.aborted) {
+        const news = new Promise<void>((resolve) => {
+          sessions.onNews = resolve;
+        });
+        const [answered, waiting] = [sessions.answered(), this.#onLooked.splice(0)];
+        for (const look of looks) await look();
+        sessions.settle(answered);
+        for (const resolve of waiting) resolve();
+        await news;
+      }
+    } finally {
+      clearInterval(timer);
+      this.#onLooked = undefined;
+      write({ type: 'watch', node, state: 'off' });
+      sessions.awaitLooks(false);
+    }
+  }
+
+  caughtUp(): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#onLooked) this.#onLooked.push(resolve);
+      else resolve();
+      this.#options.sessions.onNews();
+    });
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#client?.connection.stream.destroy();
+  }
+}

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { errorsFor } from './errors.ts';
+import { describeStatement, withoutValues } from './statement.ts';
+
+it.each([
+  ["update t1 set a = 'it''s', b = E'\\'x' where c = 1.5 and d = $12;", 'update t1 set a = ?, b = ? where c = ? and d = $12'],
+  ['select $$a$$, $x$ $$ b $x$, "o\'1"\n from t', 'select ?, ?, "o\'1" from t'],
+  ["select /* a /* b */ it's */ 'c' -- d's\n, 'cut off", 'select ? , ?'],
+])('leaves out the values of %s', (sql, text) => expect(withoutValues(sql)).toBe(text));
+
+it('gives a statement one shape whatever its values, and another for another condition', () => {
+  const shapeOf = (condition: string): string => describeStatement(`delete from locks where ${condition}`).shape;
+  expect(shapeOf('id in (-1, 2)')).toBe(shapeOf('id in (3)'));
+  expect(shapeOf('id = 1')).not.toBe(shapeOf("id = 1 and owner = 'a'"));
+});
+
+it.each([
+  ['select pg_advisory_unlock(1)', []],
+  ['rollback', []],
+  ['commit', ['serialization-failure']],
+  ['select pg_advisory_lock(1)', ['statement-timeout', 'deadlock', 'lock-timeout']],
+  ['select from t for update skip locked', ['statement-timeout', 'serialization-failure', 'read-only']],
+])('offers %s only the errors that it can get', (sql, errors) =>
+  expect(errorsFor(describeStatement(sql), 'open')).toEqual(['terminated-backend', ...errors]),
+);

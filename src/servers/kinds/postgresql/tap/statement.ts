@@ -1,0 +1,110 @@
+/** Describes SQL without its values. Its traits choose the faults that fit it, and no verdict rests on them alone. */
+import { createHash } from 'node:crypto';
+
+export interface Statement {
+  /** Without comments, and with `?` for each literal. */
+  readonly sql: string;
+  /** `UPDATE leases 3f2a1b`. */
+  readonly shape: string;
+  /**
+   * - `control`: it begins or ends a transaction or a savepoint.
+   * - `setup`: a setting, DDL, or a step of the protocol.
+   * - `ping`: it only shows that the connection works.
+   */
+  readonly kind: 'control' | 'setup' | 'ping' | 'work';
+  readonly namesTable: boolean;
+  /** It changes or locks rows. */
+  readonly writes: boolean;
+  /** It may wait for a lock of another session. */
+  readonly mayWait: boolean;
+  readonly commits: boolean;
+  /** It calls `pg_advisory_unlock` or a variant. */
+  readonly unlocks: boolean;
+  /** It may end a lock of its session or transaction. */
+  readonly mayRelease: boolean;
+}
+
+/** A text may have been cut, so each literal also ends with the text. Names are matched so that their digits and quotes start no literal. */
+const TOKEN = new RegExp(
+  [
+    /(?<comment>--[^\n]*|\/\*)/,
+    /[eE]'(?:[^'\\]|\\.?|'')*'?|[bBxXnN]?'(?:[^']|'')*'?/,
+    /(?<tag>\$(?:[\p{L}_][\p{L}\w]*)?\$).*?(?:\k<tag>|$)/u,
+    /(?<name>"[^"]*"?|[\p{L}_][\p{L}\w$]*|\$\d+)/u,
+    /\.?\d[\w.]*/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gsu',
+);
+
+/** Comments nest. */
+const endOfComment = (sql: string, from: number): number => {
+  let depth = 1;
+  for (const { 0: mark, index } of sql.slice(from).matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) return from + index + mark.length;
+  }
+  return sql.length;
+};
+
+export const withoutValues = (sql: string): string => {
+  let [text, at] = ['', 0];
+  for (let token = TOKEN.exec(sql); token; token = TOKEN.exec(sql)) {
+    text += sql.slice(at, token.index) + (token.groups?.['name'] ?? (token.groups?.['comment'] ? ' ' : '?'));
+    if (token[0] === '/*') TOKEN.lastIndex = endOfComment(sql, TOKEN.lastIndex);
+    at = TOKEN.lastIndex;
+  }
+  return (text + sql.slice(at)).replaceAll(/\s+/g, ' ').replaceAll(/^ | ?;? ?$/g, '');
+};
+
+const CONTROL = /^(?:begin|start|commit|end|rollback|abort|savepoint|release)\b/;
+const SETUP =
+  /^(?:set|reset|show|create|alter|drop|comment|grant|prepare|deallocate)\b|^select (?:pg_catalog\.)?(?:version|current_schema|current_setting|set_config)\([^()]*\)$/;
+const PING = /^(?:select \?(?: as \S+)?)?$/;
+const TABLE = /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
+const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
+
+const kindOf = (part: string): Statement['kind'] => {
+  if (CONTROL.test(part)) return 'control';
+  if (SETUP.test(part)) return 'setup';
+  return PING.test(part) ? 'ping' : 'work';
+};
+
+/** Neither the sign of a value nor the length of a list makes another statement. */
+const digestOf = (sql: string): string =>
+  createHash('sha256')
+    .update(sql.replaceAll(/[ -]/g, '').replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?'))
+    .digest('hex')
+    .slice(0, 6);
+
+/** A simple query may have several statements. It is named after the first that does work. */
+export const describeStatement = (source: string): Statement => {
+  const sql = withoutValues(source);
+  const parts = sql.toLowerCase().split(/ ?; ?/);
+  const working = parts.filter((part) => kindOf(part) === 'work');
+  const [work, main = ''] = [working.join('; '), working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0]];
+  const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
+  const table = TABLE.exec(work)?.[1];
+  const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
+  const [writes, unlocks] = [WRITE.test(work), work.includes('pg_advisory_unlock')];
+  return {
+    sql,
+    shape: work ? [verb, subject, digestOf(work)].filter(Boolean).join(' ') : verb,
+    kind: kindOf(main),
+    namesTable: table !== undefined,
+    writes,
+    mayWait: (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) && !/\b(?:skip locked|nowait)\b/.test(work),
+    commits: parts.some((part) => /^(?:commit|end)\b/.test(part)),
+    unlocks,
+    mayRelease: unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),
+  };
+};
+
+/** A step of the protocol that runs no SQL. */
+export const protocolStep = (shape: string, sql = shape): Statement => ({ ...describeStatement(''), kind: 'setup', shape, sql });
+
+const [HEAD, TAIL] = [56, 100];
+
+/** The condition of a statement is at its end, so a long one loses its middle. */
+export const shortened = (sql: string): string => (sql.length > HEAD + TAIL + 3 ? `${sql.slice(0, HEAD)} … ${sql.slice(-TAIL)}` : sql);

@@ -1,0 +1,56 @@
+/** A real PostgreSQL behind the tap, with the tap's lines. */
+import assert from 'node:assert';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Tail } from '../../../../history/tail.ts';
+import type { HistoryEvent } from '../../../../model/event.ts';
+import { newOrigin } from '../../../../model/time.ts';
+import type { Address, TopologyKind } from '../../../../model/topology.ts';
+import { openTestRuntime } from '../../../cluster.fixture.ts';
+import type { Tap } from '../../../links/tap/tap.ts';
+import { openTap } from '../../../open-tap.ts';
+import { readComposeFile } from '../../../runtime/compose/file.ts';
+import { planCluster } from '../../../runtime/compose/plan-cluster.ts';
+import { composePath } from '../../../runtime/package-root.ts';
+import { startCluster } from '../../../start-cluster.ts';
+import { PostgresClient } from '../client.ts';
+
+export interface TappedPostgres {
+  readonly tap: Tap;
+  addressOf(contender: 'c1' | 'c2'): Address;
+  lines(): readonly HistoryEvent[];
+}
+
+interface Setting {
+  readonly on?: TopologyKind;
+  readonly key: string;
+  readonly tables: string;
+}
+
+export const withTappedPostgres = async (
+  { on = 'postgresql-single', key, tables }: Setting,
+  use: (postgres: TappedPostgres) => Promise<void>,
+): Promise<void> => {
+  const plan = planCluster(readComposeFile(composePath()), { topologies: [on], apart: [] });
+  const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+  using _ = { [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
+  const history = join(folder, 'history.jsonl');
+  writeFileSync(history, '');
+  using tail = new Tail(history);
+  await using runtime = await openTestRuntime('local');
+  await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
+  await using admin = new PostgresClient(cluster.addresses.get(cluster.lockNodes[0]?.name ?? '') as Address);
+  await admin.query(tables);
+  const options = { history, origin: newOrigin(), contenders: ['c1', 'c2'], keys: { exact: [key] } };
+  await using tap = await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: assert.ifError });
+  const lines: HistoryEvent[] = [];
+  await use({
+    tap,
+    addressOf: (name) => tap.tapped(name, cluster.serversFor(name)).nodes[0]?.address as Address,
+    lines() {
+      lines.push(...tail.read());
+      return lines;
+    },
+  });
+};

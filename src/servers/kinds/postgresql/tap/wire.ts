@@ -1,0 +1,82 @@
+/** The framing of PostgreSQL's protocol, version 3. `pg-protocol` does not serve here: it reads only the server's side, and drops the bytes. */
+
+/** The server's own limit. */
+const LONGEST_MESSAGE = 2 ** 30;
+const LENGTH = 4;
+export const HEADER = 1 + LENGTH;
+
+/** Collects one direction of a connection. A long message is copied once, when it is complete. */
+export class MessageBuffer {
+  #chunks: Buffer[] = [];
+  #size = 0;
+
+  add(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#size += chunk.length;
+  }
+
+  /** The next bytes, if so many have come. */
+  peek(count: number): Buffer | undefined {
+    if (this.#size < count) return undefined;
+    if ((this.#chunks[0]?.length ?? 0) < count) this.#chunks = [Buffer.concat(this.#chunks)];
+    return this.#chunks[0]?.subarray(0, count);
+  }
+
+  /** The next message, if it is complete. A client's first messages have no type. @throws if its length is impossible */
+  peekMessage(hasType = true): Buffer | undefined {
+    const offset = Number(hasType);
+    const length = this.peek(offset + LENGTH)?.readInt32BE(offset);
+    if (length === undefined) return undefined;
+    if (length < LENGTH || length > (hasType ? LONGEST_MESSAGE : 10_000)) throw new Error('not a message of PostgreSQL');
+    return this.peek(offset + length);
+  }
+
+  /** Drops what was peeked at. */
+  skip({ length }: Buffer): void {
+    const rest = this.#chunks.shift()?.subarray(length);
+    if (rest?.length) this.#chunks.unshift(rest);
+    this.#size -= length;
+  }
+
+  takeAll(): Buffer[] {
+    this.#size = 0;
+    return this.#chunks.splice(0);
+  }
+}
+
+export const typeOf = (message: Buffer): string => String.fromCharCode(message[0] ?? 0);
+
+/** A statement with its values may have megabytes. */
+const LONGEST_STRING = 16_384;
+
+/** The first `count` strings of a message, from `offset` in its body. */
+export const stringsOf = (message: Buffer, count: number, offset = 0): string[] => {
+  const strings: string[] = [];
+  for (let at = HEADER + offset; strings.length < count; ) {
+    const end = message.indexOf(0, at);
+    if (end < 0) break;
+    strings.push(message.toString('utf8', at, Math.min(end, at + LONGEST_STRING)));
+    at = end + 1;
+  }
+  return strings;
+};
+
+/** The SQLSTATE and the message of an error or a notice. */
+export const reportIn = (message: Buffer): { readonly code: string; readonly text: string } => {
+  const fields = stringsOf(message, Number.POSITIVE_INFINITY);
+  const field = (letter: string): string => fields.find((one) => one.startsWith(letter))?.slice(1) ?? '';
+  return { code: field('C'), text: field('M') };
+};
+
+/** The value of a row whose first column is a boolean, in text or in binary. */
+export const booleanIn = (row: Buffer): boolean | undefined => {
+  const valueAt = HEADER + 2 + LENGTH;
+  if (row.length <= valueAt || row.readInt32BE(valueAt - LENGTH) !== 1) return undefined;
+  return { t: true, '\x01': true, f: false, '\0': false }[String.fromCharCode(row[valueAt] ?? 0)];
+};
+
+export const encode = (type: string, body: string): Buffer => {
+  const message = Buffer.from(`${type}\0\0\0\0${body}`);
+  message.writeInt32BE(message.length - 1, 1);
+  return message;
+};
