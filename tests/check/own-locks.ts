@@ -56,37 +56,29 @@ const installLibraries = async (): Promise<void> => {
   if (!result.ok) say(`The lock libraries cannot be installed: ${lastLineOf(result)}`);
 };
 
-/** Python clients for the workers in tests/other-servers. */
-const installClients = async (): Promise<void> => {
-  const folder = 'tests/other-servers';
-  if (existsSync(`${folder}/lib`)) return;
-  const result = await runCommand(['sh', '-c', `cd ${folder} && pip install --quiet --target lib --requirement requirements.txt`]);
-  if (!result.ok) say(`The clients of other servers cannot be installed: ${lastLineOf(result)}`);
+/** Installs a sample's Python packages in its `lib`. A `lib` of other requirements is replaced: the machine's own packages would hide its gaps. */
+const PIP = `cmp -s requirements.txt lib/requirements.txt ||
+  { rm -rf lib && pip install --quiet --target lib --requirement requirements.txt && cp requirements.txt lib; }`;
+
+/** The folder of each sample, and the command that prepares it unless it is ready. */
+const SAMPLES: Readonly<Record<string, string>> = {
+  'tests/other-servers/': PIP,
+  'tests/services/fastapi/': PIP,
+  'tests/services/celery/': PIP,
+  'tests/services/postgres/': PIP,
+  'tests/services/express/': '[ -e node_modules ] || npm install --no-package-lock --no-audit --no-fund',
+  'tests/services/go/': '[ -e shop ] || go build -o shop .',
+  'tests/services/spring/': '[ -e target/dependency ] || mvn -q compile dependency:copy-dependencies',
 };
 
-const PIP = 'pip install --quiet --target lib --requirement requirements.txt';
-
-/** The samples in tests/services: what each needs, and the command that makes it. */
-const SERVICES: Readonly<Record<string, readonly [result: string, command: string]>> = {
-  fastapi: ['lib', PIP],
-  celery: ['lib', PIP],
-  postgres: ['lib', PIP],
-  express: ['node_modules', 'npm install --no-package-lock --no-audit --no-fund'],
-  go: ['shop', 'go build -o shop .'],
-  spring: ['target/dependency', 'mvn -q compile dependency:copy-dependencies'],
-};
-
-const buildService = async (name: string, [made, command]: readonly [string, string]): Promise<void> => {
-  const folder = `tests/services/${name}`;
-  if (existsSync(`${folder}/${made}`)) return;
-  const result = await runCommand(['sh', '-c', `cd ${folder} && ${command}`], QUICK_BUILD);
-  if (!result.ok) say(`The service ${name} cannot be built: ${lastLineOf(result)}`);
+const prepareSample = async (folder: string, command: string): Promise<void> => {
+  const result = await runCommand(['sh', '-c', `cd ${folder} && { ${command}; }`], QUICK_BUILD);
+  if (!result.ok) say(`The sample in ${folder} cannot be prepared: ${lastLineOf(result)}`);
 };
 
 const INSTALLS: Readonly<Record<string, () => Promise<void>>> = {
   'tests/libraries/': installLibraries,
-  'tests/other-servers/': installClients,
-  ...Object.fromEntries(Object.entries(SERVICES).map(([name, needs]) => [`tests/services/${name}/`, () => buildService(name, needs)])),
+  ...Object.fromEntries(Object.entries(SAMPLES).map(([folder, command]) => [folder, () => prepareSample(folder, command)])),
 };
 
 /** Folders of `INSTALLS`, and starters. A file that does not name its starters needs them all. */
