@@ -1,7 +1,7 @@
 /**
  * A night on several machines, by the jobs that docs/ci.md has to copy: each makes its part with what is accepted, and the last job puts them
- * together, tells it, and accepts the rest. And the project's own nightly job, of which two machines are lost. In the place of all scenarios there
- * are two short ones; all else is run as it is written there. The jobs for a lock of one's own are in own-locks.e2e.test.ts.
+ * together, tells it, and accepts the rest. And the project's own nightly job, of which two machines are lost. Each part is a `run` of two
+ * short scenarios, in place of a whole `test` or catalogue. All else is run as it is written there.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -55,7 +55,7 @@ it('four parts are one night, whichever system has made them', async () => {
   const [parts, page] = [join(folder, 'parts'), join(folder, 'page.md')];
   const shortened = {
     files: FILES,
-    instead: { '--scenario all': './shop.yaml --infra local --baseline known.yaml --folders failed', '/reports/': 'reports/' },
+    instead: { 'test --lock ./lock.mjs': 'run ./shop.yaml --infra local --baseline known.yaml --folders failed', '/reports/': 'reports/' },
   };
   const onGitHub = (part: string) => ({ ...shortened, context: { 'matrix.part': part, 'github.run_id': 'night' } });
   const machines = [

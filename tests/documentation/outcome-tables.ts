@@ -1,5 +1,5 @@
 /**
- * Fills in the tables of outcomes in the README and the docs from `chaos/`. Such a table follows the line `<!-- outcomes: npm run docs -->`. Its
+ * Fills in the tables of outcomes in the docs from `chaos/`. Such a table follows the line `<!-- outcomes: npm run docs -->`. Its
  * head names a lock in each column, and each row names a scenario in its first cell. The other cells are generated.
  */
 import { SCENARIOS } from '../../chaos/catalogue.ts';
@@ -49,4 +49,4 @@ const filledIn = (table: string): string => {
 
 export const withOutcomes = (page: string): string => page.replaceAll(TABLE, filledIn);
 
-export const PAGES_WITH_OUTCOMES = ['README.md', 'docs/which-lock.md'] as const;
+export const PAGES_WITH_OUTCOMES = ['docs/which-lock.md'] as const;

@@ -1,5 +1,5 @@
 /** The docs list what the product has, and quote what it says. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -10,7 +10,7 @@ import { REPORTS } from '../../src/report/catalogue.ts';
 import { FAULTS } from '../../src/run/faults/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';
 import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenario.ts';
-import { examplesIn, PAGES } from './pages.fixture.ts';
+import { examplesIn, PAGES, ROOT } from './pages.fixture.ts';
 
 it.each([
   ['docs/scenario-file.md', FAULTS.map(({ kind }) => kind)],
@@ -49,4 +49,9 @@ it('docs/scenario-file.md shows mistakes as the command does', async () => {
   const quoted = PAGES.find((page) => page.path === 'docs/scenario-file.md')?.text.match(/^ {2}\.\/mine\.yaml:.*/gm) ?? [];
   expect(quoted.map((line) => line.trim())).toEqual(shown);
   expect(shown).toHaveLength(2);
+});
+
+it('docs/test-your-own-lock.md quotes the starter', () => {
+  const [quote] = examplesIn('docs/test-your-own-lock.md', 'python');
+  expect(readFileSync(join(ROOT, 'starters/python/worker.py'), 'utf8')).toContain(quote);
 });

@@ -1,10 +1,10 @@
 /**
- * The README's commands, in one shell in a fresh clone, lead to the results that it shows. Only `./bin/check` is left out: it runs this test.
+ * The README's commands, in one shell in a fresh clone, lead to the results that it shows. `./bin/check` is left out, since it runs this test.
  */
 // @module-tag long
 // @module-tag outside
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -12,7 +12,10 @@ import { expect, it } from 'vitest';
 import { cloneTo, INSTALL_LIMIT, registryAnswers, run } from '../package/installed.fixture.ts';
 import { examplesIn } from './pages.fixture.ts';
 
-const COMMANDS = examplesIn('README.md', 'sh').flatMap((example) => example.trim().split('\n'));
+/** The reader brings the application. `bench/applications` runs the one that the README shows. */
+const COMMANDS = examplesIn('README.md', 'sh')
+  .flatMap((example) => example.trim().split('\n'))
+  .filter((command) => !command.endsWith('node worker.mjs'));
 
 /** Runs the commands one after another, with `home` in place of `~`. Returns the exit code and the output of each. */
 const typeIn = async (clone: string, home: string): Promise<{ code: number; output: string }[]> => {
@@ -35,19 +38,9 @@ const npxLinksTo = (project: string): string[] => {
     });
 };
 
-/** The lines of a quoted report that are the same in every run. */
-const STABLE_LINE =
-  /Verdict .*|No bug found in your lock|Precautions it does not take|! It .*|the holder is cut off .*|Renew the lease .*/g;
-
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
-const expectQuoted = (quote: string, output = ''): void => {
-  const lines = quote.match(STABLE_LINE) ?? [];
-  expect(lines).not.toEqual([]);
-  for (const line of lines) expect(unwrapped(output)).toContain(unwrapped(line));
-};
-
-it.runIf(registryAnswers)('leads from a clone to the scorecard of a lock', { timeout: INSTALL_LIMIT }, async (context) => {
+it.runIf(registryAnswers)('leads from a clone to the answer for a lock', { timeout: INSTALL_LIMIT }, async (context) => {
   const home = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   const clone = join(home, 'clone');
   context.onTestFinished(() => {
@@ -57,11 +50,12 @@ it.runIf(registryAnswers)('leads from a clone to the scorecard of a lock', { tim
 
   const results = await typeIn(clone, home);
 
-  // The last command finds that the starter's lock is not safe.
-  for (const [at, command] of COMMANDS.entries())
-    expect(results[at]?.code, `${command}\n${results[at]?.output}`).toBe(at === COMMANDS.length - 1 ? 1 : 0);
-  const [failover = '', scorecard = ''] = examplesIn('README.md', 'text');
-  expectQuoted(failover, results[COMMANDS.findIndex((command) => command.includes('--scenario failover'))]?.output);
-  expectQuoted(scorecard, results.at(-1)?.output);
-  expect(readFileSync(join(home, 'my-project', 'worker.py'), 'utf8')).toContain(examplesIn('README.md', 'python').join(''));
+  for (const [at, command] of COMMANDS.entries()) expect(results[at]?.code, `${command}\n${results[at]?.output}`).toBe(0);
+  expect(results[COMMANDS.findIndex((command) => command.includes('--scenario failover'))]?.output).toContain('KNOWN UNSAFE');
+  const quoted =
+    examplesIn('README.md', 'text')
+      .at(-1)
+      ?.match(/[^\s…][^\n…]*/g) ?? [];
+  expect(quoted).not.toEqual([]);
+  for (const line of quoted) expect(unwrapped(results.at(-1)?.output ?? '')).toContain(unwrapped(line));
 });

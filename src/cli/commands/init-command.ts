@@ -30,9 +30,9 @@ const init = (language: string): void => {
   const text = `${list(files)}: a lock with ${uses}. Put yours in its place. Then:
 
   ${prepare}
-  npx redlock-chaos run ${run}
+  npx redlock-chaos test ${run}
 
-${servers ? `${servers}\n` : ''}${run?.includes('--on single') ? ELSEWHERE : ''}It runs every scenario that fits. To run one of them, name it: npx redlock-chaos run pause-holder ${run}
+${servers ? `${servers}\n` : ''}${run?.includes('--on single') ? ELSEWHERE : ''}It says whether there is something to fix. To run only one scenario: npx redlock-chaos run pause-holder ${run}
 `;
   process.stdout.write(text);
 };

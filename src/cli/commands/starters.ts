@@ -11,7 +11,7 @@ export interface Starter {
   readonly prepare: string;
   /** Where a server comes from that distributions do not package. */
   readonly servers?: string;
-  /** Behind `redlock-chaos run`. */
+  /** The arguments of `test` and `run`. */
   readonly run: string;
 }
 
