@@ -14,7 +14,7 @@ import type { RunResult } from '../../src/model/verdict.ts';
 
 const [nights = '20', only] = process.argv.slice(2);
 const COMMAND = new URL('../../dist/bin/redlock-chaos.js', import.meta.url).pathname;
-const JOB = ['run', '--baseline', 'accepted.yaml', '--on', 'sentinel'];
+const JOB = ['test', '--on', 'sentinel'];
 const REPORTS = ['terminal', 'github', 'junit=reports/junit.xml', 'json=reports/runs.json'].flatMap((report) => ['--report', report]);
 const PROGRAM = ['--', 'python3', 'worker.py'];
 const IGNORES_ANSWER = `        lock = redis.lock(key, timeout=lease)
@@ -55,8 +55,6 @@ for (let loop = 0; loop < availableParallelism(); loop += 1)
 
 process.stdout.write(`Working in ${folder}, which stays if a night goes wrong.\n`);
 await exitCodeOf('init', 'python');
-const accepted = await exitCodeOf(...JOB, '--update-baseline', '--reason', 'jobs are idempotent', ...PROGRAM);
-if (accepted !== EXIT.asExpected) throw new Error(`--update-baseline ended with ${accepted}`);
 const isGreen = only === 'red' || (await repeatJob('green', EXIT.asExpected));
 const worker = join(folder, 'worker.py');
 writeFileSync(worker, readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*\n.*\n/m, IGNORES_ANSWER));
