@@ -64,12 +64,9 @@ const cutOff: Story = {
   expect: { ...violates('mutual-exclusion:overrun', 'a holder that cannot renew its lease must leave by itself'), avoidable: true },
 };
 
-/** A holder that never renews outlasts its lease anyway, so the cut would test nothing. */
-const forLong: Story = { ...cutOff, needs: ['renewal'] };
-
 /** Some waiters count the lease from when they first see it. So B begins to wait before the cut, however long its proof takes. */
 const watchedForLong: Story = {
-  ...forLong,
+  ...cutOff,
   steps: [{ ...b, when: { on: 'event', type: 'enter', by: 'c1' }, detain: untilAnother }, cut({ when: { on: 'previous' } }), back],
 };
 
@@ -94,6 +91,13 @@ const onZookeeper: Story = {
   workload: { ...workload(3_000, 8_000), roles: { c1: { attempts: 1, hold: [8_000, 8_000] } } },
   steps: [cut(), b, { name: 'back', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, heal: ['cut'] }],
   expect: holds('the client makes the holder leave before the session can expire'),
+};
+
+/** Each renewal fails at once, where a cut would let it hang. */
+const refused: Story = {
+  ...cutOff,
+  needs: ['renewal'],
+  steps: [{ ...cut({ detain: untilAnother }), inject: { kind: 'refuse', nodes: 'all', from: 'c1' } }, b, back],
 };
 
 /** The fault is healed only after the next grant: a machine without power does not close its connections. */
@@ -175,10 +179,10 @@ export default [
     locks: ['single'],
     stories: {
       ...wherever(['sole-server'], watchedForLong),
-      single: forLong,
-      'etcd-single': forLong,
-      'consul-single': forLong,
-      etcd: forLong,
+      single: cutOff,
+      'etcd-single': cutOff,
+      'consul-single': cutOff,
+      etcd: cutOff,
       'postgresql-single': onPostgresql,
       'zookeeper-single': onZookeeper,
       other: onOthers,
@@ -189,6 +193,19 @@ export default [
         lock: 'zookeeper-untold',
         expect: violates('mutual-exclusion:overrun', 'it ignores the lost connection, and its session expires'),
       },
+    ],
+  }),
+  defineScenario({
+    name: 'refused-holder',
+    sentence: 'A holder cannot connect for longer than its lease, and each renewal fails with an error.',
+    story:
+      'A holds the lock. Its connections are closed, and new ones are refused. Its lease expires, and B enters. ' +
+      'A lock that only logs a failed renewal, or takes it for a success, lets A keep working.',
+    sources,
+    locks: ['single'],
+    stories: { single: refused, 'etcd-single': refused, 'consul-single': refused, 'postgresql-single': refused, other: refused },
+    broken: [
+      { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request', 'mutual-exclusion:overrun') },
     ],
   }),
   defineScenario({

@@ -16,6 +16,7 @@ import { isKeyOf, type Turn } from './turns.ts';
 export interface Entry {
   /** `STORE` where the servers keep one store by consensus. */
   readonly node: string;
+  /** The lock's first key, also for an entry of its other keys. `created` has the key on the server. */
   readonly key: string;
   /** The process that wrote it, if the tap can tell. */
   readonly owner: string | undefined;
@@ -78,6 +79,7 @@ export class Entries {
   /** The history has no changes after this time. Until the last line is read, `NEVER`. */
   end: Nanos = NEVER;
   readonly #nodes: readonly string[];
+  readonly #firstKeyOf: ReadonlyMap<string, string | undefined>;
   readonly #wallAtOrigin: number;
   readonly #traffic: Traffic;
   readonly #pauses: Pauses;
@@ -93,8 +95,9 @@ export class Entries {
   readonly #unwatched = new Map<string, Entry>();
   #lastOfTap = { seq: 0, at: 0 };
 
-  constructor({ nodes, startedAt }: Begin, traffic: Traffic, pauses: Pauses) {
+  constructor({ nodes, keys, otherKeys = [], startedAt }: Begin, traffic: Traffic, pauses: Pauses) {
     this.#nodes = nodes;
+    this.#firstKeyOf = new Map(otherKeys.map((other) => [other, keys[0]]));
     this.#wallAtOrigin = Date.parse(startedAt) || 0;
     this.#traffic = traffic;
     this.#pauses = pauses;
@@ -199,7 +202,8 @@ export class Entries {
   }
 
   #create(created: Change): Entry {
-    const { node = STORE, key, by, at, replicated } = created;
+    const { node = STORE, by, at, replicated } = created;
+    const key = this.#firstKeyOf.get(created.key) ?? created.key;
     const before = by === undefined ? this.#unwatched.get(placeOf(created)) : undefined;
     const owner = before && isListedAgain(created, before) ? before.owner : by;
     const entry: Entry = { node, key, owner, created, updates: [], from: at, to: NEVER };

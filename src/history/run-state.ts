@@ -15,6 +15,7 @@ import { type Hold, type HoldChange, Holds } from './holds.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
+import { Rounds } from './rounds.ts';
 import { ServerState } from './server-state.ts';
 import { Snapshots } from './snapshots.ts';
 import { Traffic } from './traffic.ts';
@@ -52,6 +53,7 @@ export class RunState {
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
   readonly turns = new Turns();
+  readonly rounds = new Rounds();
   readonly traffic = new Traffic();
   readonly entries: Entries;
   readonly snapshots = new Snapshots();
@@ -82,6 +84,7 @@ export class RunState {
     else if (event.type === 'observed') this.holds.attach(this.snapshots.add(event, line));
     else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);
     if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
+    if (event.type === 'milestone') this.rounds.see(event);
     this.turns.see(event, line);
     this.traffic.see(event, line);
     this.entries.see(event, line);

@@ -32,6 +32,8 @@ export interface Turn {
   isExtendedOnDemand?: true;
   /** Its release was cancelled, and the program did not repeat it. */
   gaveUpRelease?: true;
+  /** The last report of its program after the release had returned. */
+  lateReport?: Moment & Pick<EventOf<'late-report'>, 'said'>;
   died?: Moment;
   readonly from: Nanos;
   /** When it was refused, finished its release, or died. */
@@ -120,6 +122,7 @@ export class Turns {
     else if (type === 'ok' || type === 'fail' || type === 'info') this.#answered(event);
     else if (type === 'enter') this.#entered(event, line);
     else if (type === 'exit') this.#exited(event, line);
+    else if (type === 'late-report') this.#reportedLate(event, line);
     else if (type === 'gate') this.#cameToGate(event);
     else if (type === 'kill' || type === 'death') this.#died(event, line);
   }
@@ -153,6 +156,11 @@ export class Turns {
     if (!turn) return;
     turn.exited = { at: event.at, line, since: event.since, how: event.left ? 'left' : event.lost ? 'lost' : 'done' };
     if (!turn.asked || event.left) this.#end(event);
+  }
+
+  #reportedLate({ writer, at, said }: EventOf<'late-report'>, line: number): void {
+    const turn = this.all.findLast(({ asker }) => asker === writer);
+    if (turn) turn.lateReport = { at, line, said };
   }
 
   #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {

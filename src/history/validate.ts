@@ -8,6 +8,7 @@ import { expectationSchema, referenceSchema } from '../model/expectation-schema.
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
+import { ROUNDS } from '../model/trial.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
 
 type FieldTest = (value: unknown) => boolean;
@@ -59,6 +60,7 @@ const begin = z.object({
   seed: z.string(),
   asked: z.object({ question: z.enum(QUESTION_IDS), mild: z.literal(true).optional() }).optional(),
   keys: z.array(z.string()),
+  otherKeys: z.array(z.string()).optional(),
   contract: contractSchema.optional(),
   ttl: z.number().positive().optional(),
   session: z.number().positive().optional(),
@@ -131,6 +133,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   }),
   inside: fields({ op: count, key: text }),
   kept: fields({ op: count, key: text }),
+  'late-report': fields({ key: text, said: oneOf('lost', 'renewed') }),
   rerun: () => true,
   cancel: fields({ f: oneOf('acquire', 'release'), key: text }),
   gate: fields({ gate: oneOf('acquire', 'exit'), state: oneOf('waiting', 'passed'), early: optional(isTrue) }),
@@ -153,6 +156,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   milestone: fields({
     step: text,
     what: oneOf(...MILESTONES),
+    round: optional(oneOf(...ROUNDS)),
     node: optional(text),
     detail: text,
   }),

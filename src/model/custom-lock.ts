@@ -21,6 +21,9 @@ export type Source = (
  */
 export const PREFLIGHT_TTL: Millis = 7_000;
 
+/** The shortest lease with which the preflight looks for a renewal. A lock may renew too seldom for a shorter one. */
+export const RENEWAL_TTL: Millis = 2_000;
+
 /** The traits that the lock's driver reports. */
 export interface ReportedTraits {
   /** The program's name for its lock: the word after `enter`. */
@@ -45,6 +48,10 @@ export interface ReportedTraits {
 export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
   readonly key: string;
+  /** Further keys of a lock with several holders, such as that of its writer. */
+  readonly otherKeys?: readonly string[];
+  /** A rival stayed blocked after its release, so no other question can be asked. */
+  readonly keepsLock?: true;
   /**
    * Its lease, unless that is the one in LOCK_TTL_MS. Read it through `hasLease` and `fixedLease`.
    * - absent: it takes its lease from LOCK_TTL_MS, so each story chooses one.
@@ -60,7 +67,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly serverNames?: readonly string[];
   /** Its servers announce the address of a link, so all contenders use that link. */
   readonly sharesLinks?: true;
-  /** It renews its session during a hold, or a lease that no server shows. */
+  /** It renews its lease or its session during a hold. */
   readonly renews?: true;
   /** How long its lock stays blocked after its session has ended. */
   readonly delay?: Millis;

@@ -7,6 +7,7 @@ import type { Asked } from './question.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
+import type { RoundKind } from './trial.ts';
 
 export const HISTORY_VERSION = 1;
 
@@ -37,6 +38,8 @@ export interface Begin {
   /** The question that the story asks. */
   readonly asked?: Asked;
   readonly keys: readonly string[];
+  /** Further keys of a lock with several holders. Their entries count as those of the first key. */
+  readonly otherKeys?: readonly string[];
   /** What the lock promises. Absent for a mutex. */
   readonly contract?: Contract;
   /** The lease asked for; absent for a lock without one. */
@@ -237,6 +240,13 @@ export interface Rerun {
   readonly type: 'rerun';
 }
 
+/** A program has reported a loss or a renewal after its release had returned, and before its next attempt. */
+export interface LateReport {
+  readonly type: 'late-report';
+  readonly key: string;
+  readonly said: 'lost' | 'renewed';
+}
+
 export type Cancellable = Extract<OperationKind, 'acquire' | 'release'>;
 
 /** Written before an asker is asked to cancel its operation. */
@@ -323,6 +333,7 @@ export interface FaultLine {
 /**
  * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the story goes on.
  * A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`, `stuck` or `missed`. `ready`: the copies of an application have started.
+ * `probing`: a round of a probe begins, and lasts until the next milestone.
  */
 export const MILESTONES = [
   'triggered',
@@ -336,6 +347,7 @@ export const MILESTONES = [
   'settled',
   'stuck',
   'ready',
+  'probing',
 ] as const;
 
 /** The nemesis waited for something. */
@@ -344,6 +356,7 @@ export interface Milestone {
   readonly step: string;
   readonly what: (typeof MILESTONES)[number];
   readonly node?: string;
+  readonly round?: RoundKind;
   readonly detail: string;
 }
 
@@ -402,6 +415,7 @@ export type Body =
   | Inside
   | Kept
   | Rerun
+  | LateReport
   | Cancel
   | GateLine
   | Gap

@@ -240,6 +240,12 @@ export const BREACHES = {
     advice: atomically('renew'),
     endsLock: false,
   },
+  'release:other-name': {
+    duty: 'touch only your own',
+    title: 'Using one lock name frees or prolongs another',
+    advice: 'Compare the whole name of the lock in every request that takes, renews or releases it.',
+    endsLock: true,
+  },
   'continuity:silent-retake': {
     duty: 'heed a refusal',
     title: 'It sets a lost key again, and does not tell its holder',
@@ -276,6 +282,55 @@ export const BREACHES = {
     title: 'Its renewals fall behind, until the lease runs out',
     advice: 'Count each new expiry from the time of its renewal, not from the previous expiry.',
     endsLock: true,
+  },
+  'continuity:inner-release': {
+    duty: 'keep it',
+    title: 'The release of an inner hold frees the lock',
+    advice: 'Count the holds of an owner, and delete the key only when the count reaches zero.',
+    endsLock: true,
+  },
+  'continuity:needless-loss': {
+    duty: 'keep it',
+    title: 'A healthy holder loses its lock, or says that it has',
+    advice: 'Compare the timers of the lock with its lease. None may end a hold while its renewals can succeed.',
+    endsLock: true,
+  },
+  'residue:late-report': {
+    duty: 'let go',
+    title: 'It reports on a lock that it has released',
+    advice: 'Stop the timers and watches of a hold in its release. A late signal can stop the next hold.',
+    endsLock: false,
+  },
+  'residue:still-held': {
+    duty: 'let go',
+    title: 'The lock stays taken after its release has returned',
+    advice:
+      'Send the release on the connection or with the token that took the lock, and check its reply. If the lock is meant to stay, add --leader or --once-per.',
+    endsLock: false,
+  },
+  'residue:growing-lease': {
+    duty: 'let go',
+    title: 'The longer a holder has worked or waited, the longer its lock outlives it',
+    advice: 'Set each expiry to the present time plus one lease. Do not add to the previous expiry.',
+    endsLock: false,
+  },
+  'residue:kept-alive': {
+    duty: 'let go',
+    title: "A former holder keeps a dead holder's lock alive",
+    advice: 'Stop the renewal whenever a hold ends, also after a failed release. Renew only a lock that is still yours.',
+    endsLock: false,
+  },
+  'residue:failed-attempt': {
+    duty: 'let go',
+    title: 'A failed attempt keeps its grant, and the next attempt adds to it',
+    advice: 'Undo an attempt that fails after the server has granted it.',
+    endsLock: false,
+  },
+  'residue:revived-key': {
+    duty: 'let go',
+    title: 'A renewal brings back a released key',
+    advice: 'Renew only a key that still has your token, or let the release wait for a renewal that is under way.',
+    endsLock: false,
   },
   'residue:no-expiry': {
     duty: 'let go',
@@ -319,6 +374,12 @@ export const BREACHES = {
     duty: 'wake up',
     title: 'A waiter sleeps on although the lock is free',
     advice: 'Put a time limit on every wait inside an acquire. When it runs out, try again or fail.',
+    endsLock: false,
+  },
+  'liveness:deadlock': {
+    duty: 'wake up',
+    title: 'Waiters wait for each other: a deadlock',
+    advice: 'Wait only for contenders that are ahead of you, and give back a partial grant before you wait.',
     endsLock: false,
   },
   'liveness:no-reconnect': {

@@ -22,8 +22,8 @@ export const steeringOf = (traits: LockTraits | undefined): Steering => {
   return traits.service?.callsWork ? 'work-address' : 'none';
 };
 
-/** `on-demand`: the test extends the lease. `unknown`: no hold has been long enough, and the servers would show a renewal during a run. */
-export type Renewal = 'by-itself' | 'on-demand' | 'unknown' | 'none';
+/** `on-demand`: the test extends the lease. */
+export type Renewal = 'by-itself' | 'on-demand' | 'none';
 
 export interface LockProfile {
   readonly steering: Steering;
@@ -65,10 +65,9 @@ export interface LockProfile {
   readonly canHandOver: boolean;
 }
 
-const renewalOf = ({ on, traits }: CustomLock): Renewal => {
+const renewalOf = ({ traits }: CustomLock): Renewal => {
   if (traits.renews) return 'by-itself';
-  if (traits.extends) return 'on-demand';
-  return can(on, 'protocol') && hasLease(traits) && steeringOf(traits) === 'orders' ? 'unknown' : 'none';
+  return traits.extends ? 'on-demand' : 'none';
 };
 
 export const profileOf = (customLock: CustomLock): LockProfile => {

@@ -55,6 +55,8 @@ export interface HolderStatus {
   hasLeft(): Promise<boolean>;
   /** Sets the listener for each renewal that the holder reports. */
   onRenewal?(listener: () => void): void;
+  /** Sets the listener for what it reports between the end of its release and its next attempt. */
+  onLateReport?(listener: (said: 'lost' | 'renewed') => void): void;
 }
 
 /** The lock was refused. Nothing of the attempt should be left on the servers. */

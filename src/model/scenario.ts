@@ -29,6 +29,8 @@ export interface Role {
   readonly connects?: 'late';
   /** It is a reader of a read-write lock. */
   readonly shared?: true;
+  /** It takes a lock of another name. */
+  readonly otherName?: true;
   /** Its work is due once in each period, and its timer fires this long after the period begins. */
   readonly timer?: Millis;
   /** How many of its threads or tasks ask for the lock. Default: 1. The second of c1 is called `c1/2`, and may have a role of its own. */

@@ -1,21 +1,25 @@
 /** A trial injects a fault at one request of one contender, and then checks that the lock still works. */
-import type { Begin } from './event.ts';
+
 import type { FaultSpec } from './fault-kinds.ts';
+import type { Witness } from './service.ts';
 import type { Millis } from './time.ts';
 import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 
 export const VICTIM = 'c1';
 export const RIVAL = 'c2';
+/** It joins a queue behind the victim, takes over from a dead rival, or uses another lock name. */
+export const THIRD = 'c3';
 /** The second asker of the victim's process. */
 export const SIBLING = 'c1/2';
 
 /**
+ * - `starting`: its process is new, and connects and asks for the first time.
  * - `acquiring`: it asks for a free lock.
  * - `waiting`: it asks for a taken lock, and waits or gives up.
  * - `waking`: it has been waiting, and the holder releases the lock.
  * - `working`: a self-driven program, whose phase the test cannot choose.
  */
-export const PHASES = ['acquiring', 'waiting', 'waking', 'holding', 'releasing', 'working'] as const;
+export const PHASES = ['starting', 'acquiring', 'waiting', 'waking', 'holding', 'releasing', 'working'] as const;
 export type LockPhase = (typeof PHASES)[number];
 
 /** What the tap does to a request. `close-before`: the request never arrives. `close-after`: its reply is lost. */
@@ -30,8 +34,38 @@ export type RequestFault = (typeof REQUEST_FAULTS)[number];
 export const TRIAL_LENGTHS = ['moment', 'lease', 'timeouts'] as const;
 export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
 
+/**
+ * An experiment that shows a bug by the lock's behaviour, on any server. It takes the place of the aftermath.
+ * - `release`: a rival asks after a release.
+ * - `health`: the victim works for long, in the phase `waiting` after a long wait, and then stays idle.
+ * - `takeover`: a holder dies after long work or a long wait. After a fault of the victim, the next holder dies.
+ * - `names`: the third contender uses another lock name during a hold.
+ */
+export const PROBES = ['release', 'health', 'takeover', 'names'] as const;
+
+/** The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are controls. */
+export const ROUNDS = [
+  'release',
+  'health',
+  'fresh-takeover',
+  'takeover-after-work',
+  'takeover-after-wait',
+  'takeover-after-fault',
+  'takeover-beside-name',
+  'one-name',
+  'two-names',
+] as const;
+export type RoundKind = (typeof ROUNDS)[number];
+
 export interface Trial {
   readonly phase: LockPhase;
+  /** Default: c1. Under a read-write lock, c1 reads and all others write. */
+  readonly victim?: string;
+  /** The rival. Default: c2, or c1 if that is not the victim. */
+  readonly against?: string;
+  readonly probe?: (typeof PROBES)[number];
+  /** During the fault, the victim's release overtakes its renewal, or its next renewal overtakes its release. */
+  readonly race?: true;
   /** The fault comes at this request of the phase, from 1. Without it, a fault of the catalogue comes when the phase begins. */
   readonly request?: number;
   /** Heartbeats count, in place of the lock's requests. */
@@ -55,8 +89,23 @@ export interface Trial {
   readonly next?: RequestFault;
 }
 
-/** The requests that trials aim at, apart from heartbeats. Any request of an application may belong to its lock. */
-export const sweptTopics = ({ witness }: Pick<Begin, 'witness'> = {}): TrapSpec['topics'] =>
-  witness === 'work' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
+/** The requests that trials aim at, apart from heartbeats. Any request of an application, or of a new process, may matter to its lock. */
+export const sweptTopics = ({ witness }: { readonly witness?: Witness } = {}, phase?: LockPhase): TrapSpec['topics'] =>
+  witness === 'work' || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
 
-export const rivalOf = ({ sibling }: Trial): string => (sibling ? SIBLING : RIVAL);
+export const victimOf = ({ victim = VICTIM }: Trial): string => victim;
+
+export const rivalOf = (trial: Trial): string =>
+  trial.sibling ? SIBLING : (trial.against ?? (victimOf(trial) === VICTIM ? RIVAL : VICTIM));
+
+/** The askers that the trial directs. */
+export const castOf = (trial: Trial): string[] => [
+  victimOf(trial),
+  rivalOf(trial),
+  ...(trial.probe === 'names' || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
+];
+
+const [SHORTEST_LONG, LONGEST_LONG] = [4_000, 45_000];
+
+/** Long work, or a long wait: so many leases, within a floor and a ceiling. */
+export const longerThan = (lease: Millis, leases: number): Millis => Math.min(LONGEST_LONG, Math.max(SHORTEST_LONG, leases * lease));

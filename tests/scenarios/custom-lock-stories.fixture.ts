@@ -31,6 +31,7 @@ export const CUSTOM_LOCK_STORIES = {
     'cut-off-briefly': 'holds',
     'holder-power-loss': 'holds',
     'pause-node': 'violated',
+    'refused-holder': 'violated',
     // any-server.e2e.test.ts
     baseline: ELSEWHERE,
     'long-work': ELSEWHERE,

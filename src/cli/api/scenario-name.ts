@@ -19,6 +19,7 @@ export const SCENARIO_NAMES = [
   'crash-while-acquiring',
   'cut-off-briefly',
   'cut-off-holder',
+  'refused-holder',
   'delayed-release',
   'even-quorum',
   'event-loop-block',

@@ -1,4 +1,5 @@
 /** `--baseline` adds accepted failures to the expectations of runs, and `--update-baseline` accepts the failures of runs. */
+
 import { existsSync } from 'node:fs';
 import {
   acceptable,
@@ -11,7 +12,7 @@ import {
   updated,
   withAccepted,
 } from '../../judge/baseline/baseline.ts';
-import { type ScenarioAge, scenarioAge } from '../../judge/baseline/baseline-scenarios.ts';
+import { MEASURED_RENEWAL, type ScenarioAge, scenarioAge } from '../../judge/baseline/baseline-scenarios.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -20,6 +21,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { titleOf, titlesOf } from '../../report/outcome/run-in-words.ts';
+import { needsMeasuredRenewal } from '../../run/planning/fit/newly-fit.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -64,11 +66,18 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
   const { baseline: file, updateBaseline, reason = '' } = flags;
   if (file === undefined) return NO_BASELINE;
   const builtIns = { scenarios: namesOf(scenarios), locks: namesOf(LOCKS) };
-  const { entries, knownScenarios } = existsSync(file) ? readBaseline(file) : { entries: [], knownScenarios: builtIns.scenarios };
-  const ageOf = (run: RunIdentity): ScenarioAge => (hasEntry(entries, run) ? 'covered' : scenarioAge(run, knownScenarios, builtIns));
+  const record = [...builtIns.scenarios, MEASURED_RENEWAL];
+  const { entries, knownScenarios } = existsSync(file) ? readBaseline(file) : { entries: [], knownScenarios: record };
+  const newlyFit: RunIdentity[] = [];
+  const ageOf = (run: RunIdentity): ScenarioAge => {
+    if (hasEntry(entries, run)) return 'covered';
+    const age = scenarioAge(run, knownScenarios, builtIns);
+    return age === 'covered' && newlyFit.some(({ scenario, lock }) => scenario === run.scenario && lock === run.lock) ? 'undated' : age;
+  };
 
   const expectationOf = (plan: RunPlan): Expectation => {
     const run = { scenario: plan.scenario.name, lock: plan.lock.name, topology: plan.topology };
+    if (!knownScenarios?.includes(MEASURED_RENEWAL) && needsMeasuredRenewal(plan)) newlyFit.push(run);
     const age = updateBaseline ? 'covered' : ageOf(run);
     if (age === 'newer') return { kind: 'any', why: `it is newer than ${file}` };
     return age === 'undated' ? acceptingLimits(plan, `${file} may be older than this scenario`) : withAccepted(plan, run, entries);
@@ -90,7 +99,7 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
   const update = (runs: readonly RunResult[], say: Say): number[] => {
     const date = clock.date().toISOString().slice(0, 10);
     const changes = updated(entries, runs, { date, reason, isUncovered: (run) => ageOf(run) !== 'covered' });
-    writeBaseline(file, changes, [...new Set([...(knownScenarios ?? []), ...builtIns.scenarios])].toSorted());
+    writeBaseline(file, changes, [...new Set([...(knownScenarios ?? []), ...record])].toSorted());
     say(changesInWords(file, changes));
     const refused = runs.filter(failsWithoutFault);
     if (refused.length > 0)

@@ -103,6 +103,7 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
       environment,
       contract: contractIn(flags),
       ttl: flags.ttl,
+      stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
       pool,
       say,
       doing,

@@ -94,7 +94,7 @@ it.concurrent.each([
     /c1 calls its lock c1, but c2 calls it c2/,
   ],
   [
-    'never releases its lock',
+    'never finishes its release',
     `echo "try orders"; read x; ${SET}; echo "enter orders"; read x; sleep 7531`,
     64,
     /still had its key orders 5 s after/,
@@ -133,13 +133,13 @@ it('a program that does not renew its lease: a scenario about renewal is skipped
     );
     return await command.finished;
   };
-  const [alone, beside] = [await run('cut-off-holder'), await run('cut-off-holder,baseline')];
-  const reason = /needs a lock that renews its lease by itself, and this one did not within 3 s/;
+  const [alone, beside] = [await run('late-extend'), await run('late-extend,baseline')];
+  const reason = /needs a lock that renews its lease, and yours was not seen to/;
   expect(alone).toMatchObject({ code: 64, stdout: '', stderr: expect.stringMatching(reason) });
   expect(beside.code, beside.stderr).toBe(0);
   expect(JSON.parse(beside.stdout)).toMatchObject({
     runs: [{ scenario: 'baseline', verdict: 'holds' }],
-    skipped: [{ scenario: 'cut-off-holder', reason: expect.stringMatching(reason) }],
+    skipped: [{ scenario: 'late-extend', reason: expect.stringMatching(reason) }],
   });
 });
 

@@ -33,3 +33,6 @@ export const workedOnAfter = ({ process, exited }: Turn, moment: Nanos, { entrie
   const end = Math.min(exited?.since ?? exited?.at ?? NEVER, entries.end);
   return end - moment - pauses.withTap(process, moment, end);
 };
+
+/** The lock of a contender with another name is not watched. */
+export const isWatched = (key: string, { begin: { keys } }: RunState): boolean => keys.length === 0 || keys.includes(key);

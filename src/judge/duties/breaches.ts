@@ -3,24 +3,28 @@
 import type { RunState } from '../../history/run-state.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
+import { stayHealthy } from './behaviour/healthy-holder.ts';
+import { keepNamesApart } from './behaviour/other-name.ts';
+import { takeOverInTime } from './behaviour/takeover.ts';
 import { keptByConnection } from './connection-locks.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
 import { heedRefusal } from './heed-refusal.ts';
 import { keepIt } from './keep.ts';
 import { letGo } from './let-go.ts';
 import { lossesIn } from './losses.ts';
-import { findingOf } from './proof.ts';
+import { type Accusation, findingOf } from './proof.ts';
 import { stallsIn } from './stalls.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
 
-/** The first finding of each kind of breach, the earliest first: it may have caused the others. */
-export const breachesIn = (run: RunState): Finding[] => {
-  // Every duty rests on a watch of the servers.
+type Duty = Iterable<Accusation | undefined>;
+
+/** These rest on a watch of the servers, and name the request at fault. */
+const recordedDuties = (run: RunState): Duty[] => {
   if (!run.entries.wereWatched) return [];
   const [losses, stalls] = [lossesIn(run), stallsIn(run)];
   const kept = keptByConnection(run);
-  const duties = [
+  return [
     enterOnlyOnGrant(run),
     touchOnlyYourOwn(run),
     heedRefusal(run, losses),
@@ -28,6 +32,19 @@ export const breachesIn = (run: RunState): Finding[] => {
     kept ? [kept] : letGo(run, stalls),
     wakeUp(run, stalls),
   ];
+};
+
+/**
+ * One bug is told once, by the rule that comes closest to its cause. A mix-up of names also looks like a theft, and a delayed takeover like a
+ * stall. What a healthy holder does counts only where the record names no request.
+ */
+export const breachesIn = (run: RunState): Finding[] => {
+  const tiers = [[keepNamesApart(run), takeOverInTime(run)], recordedDuties(run), [stayHealthy(run)]];
+  return tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];
+};
+
+/** The first finding of each kind of breach, the earliest first: it may have caused the others. */
+const findingsOf = (duties: readonly Duty[], run: RunState): Finding[] => {
   const findings = new Map<string, Finding>();
   for (const duty of duties)
     for (const accusation of duty)

@@ -3,6 +3,8 @@
 import type { Entry } from '../../history/entries.ts';
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
+import type { Hold } from '../../history/grant.ts';
+import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
@@ -36,7 +38,10 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   const { asker, process, key, entered, exited } = turn;
   if (change.what !== 'deleted' || change.by !== process || change.earliestAt < entered.at || exited?.how === 'left') return undefined;
   // A lock may give its key up when it cannot renew it, if it tells its holder at once.
-  const isSilent = workedOnAfter(turn, change.at, run) > REACTION_TIME + RECORDING_LAG && !turn.wasRefusedExtension;
+  // Without a fault it has no reason to, and a holder that finishes its work was never told.
+  const isUnprovoked = turn.asked && exited?.how === 'done' && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
+  const reaction = isUnprovoked ? RECORDING_LAG : REACTION_TIME + RECORDING_LAG;
+  const isSilent = workedOnAfter(turn, change.at, run) > reaction && !turn.wasRefusedExtension;
   if (!isSilent && !(turn.asked && metMinorityFault(loss, run))) return undefined;
   return {
     name: 'continuity:early-release',
@@ -140,6 +145,40 @@ const shrinkingLease = ({ turn, entry, change }: WatchedLoss, run: RunState): Ac
   };
 };
 
+/** A holder takes a reentrant lock twice, and releases it once before it enters. If the outer lease has expired by then, any lock is free. */
+const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
+  const turn = run.turns.of(hold);
+  const { asker, process, key, from, entered, asked } = turn;
+  const entry = lossOf(hold, run)?.entry;
+  const removal = entry?.ended;
+  if (!asked || !entry || removal?.what !== 'deleted' || removal.by !== process || removal.earliestAt > entered.at) return undefined;
+  const isOnlyGrant = run.entries.ofTurn(turn, from, entered.at).every(({ ended }) => ended?.what === 'deleted' && ended.by === process);
+  if (!isOnlyGrant || entry.created.earliestAt < from || run.turns.ofOwner(entry, from, entered.at).length > 1) return undefined;
+  if (run.faults.disturbing(process, 'servers', from, entered.at).some(({ kind }) => !effectsOf(kind).atRequest)) return undefined;
+  const releases = run.traffic
+    .lockRequestsOf(process, entry.created.earliestAt, removal.earliestAt)
+    .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
+  const repeated = releases.filter((one) => one !== removal.exchange).slice(-1);
+  return {
+    name: 'continuity:inner-release',
+    contenders: [asker],
+    key,
+    text: `${asker} took its lock twice and released it once. That deleted its key, and the outer hold went on without it.`,
+    advice:
+      repeated.length > 0
+        ? 'A release without a reply may have been applied. Give each release an id, so that a retry counts only once.'
+        : undefined,
+    proof: [
+      changeLine(entry.created),
+      changeLine(lastWrite(entry, removal.at)),
+      ...repeated.map((one) => exchangeLine(one)),
+      changeLine(removal, 'and the key is gone'),
+      ...enterLine(turn),
+    ],
+  };
+};
+
 export function* keepIt(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
+  if (run.contract.reentrant) for (const hold of run.holds.all) yield innerRelease(hold, run);
   for (const loss of losses) yield shrinkingLease(loss, run) ?? earlyRelease(loss, run) ?? stoppedRenewing(loss, run);
 }

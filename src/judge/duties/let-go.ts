@@ -3,12 +3,15 @@
 import type { Entry } from '../../history/entries.ts';
 import { lastWrite, renewalsOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import type { HeldTurn, Turn } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
+import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import { BUSY_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
+import { BUSY_DELAY, CLEANUP_TIME, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
 import { patienceOf, type Stall } from './stalls.ts';
 
@@ -57,7 +60,14 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
   const makers = makersOf(entry, run);
   const hasSuccessor = run.entries
     .ofKey(entry.key, to)
-    .some((other) => other.owner === entry.owner && other.node === entry.node && other.from > entry.from);
+    .some(
+      (other) =>
+        other.owner === entry.owner && other.node === entry.node && other.created.key === entry.created.key && other.from > entry.from,
+    );
+  const isHeld =
+    !hasOneHolder(run.contract) &&
+    makers.some(({ entered, exited }) => entered && entered.at < to && (exited?.at ?? NEVER) > from + BUSY_DELAY);
+  if (isHeld) return false;
   return makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) || (entry.created.queued === true && hasSuccessor);
 };
 
@@ -68,8 +78,10 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
   const lasting = run.entries.ofKey(waiter.key, from + RECORDING_LAG).filter((entry) => entry.to >= to - RECORDING_LAG);
   if (storesOf(lasting).size <= (run.servers.grantsNeeded === 1 ? 0 : run.entries.stores.length - run.servers.grantsNeeded))
     return undefined;
-  const [entry] = lasting;
-  if (entry?.owner === undefined || run.begin.staysWhenFree || !hasOneHolder(run.contract)) return undefined;
+  const isExclusive = hasOneHolder(run.contract);
+  // A shared key also has the entries of holders, and may have counts that never expire.
+  const entry = isExclusive ? lasting[0] : lasting.find((one) => one.created.ephemeral && isAbandoned(one, stall, run));
+  if (entry?.owner === undefined || (isExclusive && run.begin.staysWhenFree) || run.contract.oncePer) return undefined;
   const { owner, key, created } = entry;
   const hasNoEnd = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
   const [turn] = makersOf(entry, run);
@@ -83,7 +95,7 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
       ...askLine(waiter).map((line) => ({ ...line, outcome: `waits for ${span(line.at, to)}` })),
     ],
   };
-  const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while nobody held the lock and no fault was on.`;
+  const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while ${run.contract.permits ? 'a permit had no holder' : 'nobody held the lock'} and no fault was on.`;
   return hasNoEnd
     ? {
         ...accused,
@@ -127,8 +139,62 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, run: 
   };
 };
 
+/** A lock may leave the key of a failed attempt to expire. But a key to which each failed attempt adds never does, and no release undoes it. */
+const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
+  const { created } = entry;
+  if (!hasOneHolder(run.contract) || run.servers.grantsNeeded > 1 || created.queued || !entry.updates.some(({ adds }) => adds))
+    return undefined;
+  const [first, second] = run.turns.ofOwner(entry, created.earliestAt, entry.to);
+  if (!first?.asked || second?.asker !== first.asker || [first, second].some(({ entered, died }) => entered ?? died)) return undefined;
+  const writes = renewalsOf(entry).filter(({ earliestAt }) => earliestAt > created.earliestAt && earliestAt <= second.to);
+  const [addition, undoing] = writes.filter(({ adds }) => adds);
+  const hasHeard = run.faults.disturbing(first.process, 'links', first.from, second.to).length === 0 && created.exchange?.reply;
+  const isProlonged = writes.some(({ what }) => what === 'renewed');
+  if (!addition || undoing || addition.earliestAt < second.from || !hasHeard || !isProlonged || entry.to < second.to + CLEANUP_TIME)
+    return undefined;
+  const failureOf = ({ process, from, to }: Turn): ProofLine[] =>
+    run.traffic
+      .lockRequestsOf(process, from, to)
+      .slice(-1)
+      .map((last) => exchangeLine(last, 'and the attempt fails'));
+  return {
+    name: 'residue:failed-attempt',
+    contenders: [first.asker],
+    key: first.key,
+    text: `An attempt of ${first.asker} failed, and left its count in ${entry.key}. Its next attempt added to that count, prolonged the key, and failed too.`,
+    proof: [...failureOf(first), ...failureOf(second), changeLine(created), changeLine(addition, 'on the count of the failed attempt')],
+  };
+};
+
+/** A request from the time of the hold or its release has set the key again, after the release had deleted it. */
+const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
+  const { asker, process, key, entered, exited } = turn;
+  if (exited?.how !== 'done' || !turn.asked || run.contract.oncePer || run.begin.staysWhenFree) return undefined;
+  const own = run.entries.ofTurn(turn, exited.at, exited.at + patienceOf(run));
+  const released = own.find(({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process)?.ended;
+  const isRenewal = ({ shape }: Exchange): boolean =>
+    shape !== released?.exchange?.shape &&
+    run.entries.all.some((entry) => renewalsOf(entry).some(({ exchange }) => exchange?.shape === shape));
+  const revived = own.filter((entry) => {
+    const { exchange, line } = entry.created;
+    if (!released || line < released.line || !exchange || exchange.at < entered.at + ROUND_TRIP || entry.ended?.what !== 'expired')
+      return false;
+    return run.turns.ofOwner(entry, entered.at, exchange.at).length === 1 && isRenewal(exchange);
+  });
+  const [entry] = revived;
+  if (!released || !entry?.ended || storesOf(revived).size < run.servers.grantsNeeded) return undefined;
+  return {
+    name: 'residue:revived-key',
+    contenders: [asker],
+    key,
+    text: `${asker} released its key, and one of its renewals set it again. The key stayed for ${span(entry.from, entry.to)} without a holder.`,
+    proof: [...endLine(turn), changeLine(released), changeLine(entry.created, 'and the key is back'), changeLine(entry.ended)],
+  };
+};
+
 export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
-  for (const entry of run.entries.all) yield stillRenewed(entry, run);
+  for (const entry of run.entries.all) yield stillRenewed(entry, run) ?? failedAttempt(entry, run);
+  for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blocking(stall, run);
   const releases = run.entries.all.filter(({ ended, owner }) => ended?.what === 'deleted' && ended.by === owner);
   const releaseShapes = new Set(releases.flatMap(({ ended }) => ended?.exchange?.shape ?? []));

@@ -1,4 +1,4 @@
-/** Finds the times in which an asker waited, nobody held the lock, and no fault was on. */
+/** Finds the times in which an asker waited, the lock had room for it, and no fault was on. */
 
 import type { RunState } from '../../history/run-state.ts';
 import { SpanIndex } from '../../history/span-index.ts';
@@ -8,6 +8,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
+import { isWatched } from './allowances.ts';
 
 export interface Stall extends TimeSpan {
   /** The attempts of one asker, one after the other. */
@@ -37,6 +38,16 @@ const without = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
   return parts;
 };
 
+/** The times in which every permit had a holder. A reader may have to wait behind a writer that another reader keeps out. */
+const fullTimes = ({ turns, entries, contract: { permits = 1 } }: RunState): TimeSpan[] => {
+  let ends: Nanos[] = [];
+  return turns.held.flatMap(({ entered, exited }) => {
+    ends = [...ends.filter((end) => end > entered.at), exited?.at ?? entries.end].toSorted((one, other) => other - one);
+    const to = ends[permits - 1];
+    return to === undefined ? [] : [{ from: entered.at, to }];
+  });
+};
+
 export const stallsIn = (run: RunState): Stall[] => {
   const { end } = run.entries;
   // A dead contender is in nobody's way.
@@ -44,11 +55,10 @@ export const stallsIn = (run: RunState): Stall[] => {
     from: injectAt,
     to: effectsOf(kind).killsContender ? injectAt : healedAt,
   }));
-  const holds = run.turns.held.map(({ entered, exited }) => ({ from: entered.at, to: exited?.at ?? end }));
   const busy = new SpanIndex<TimeSpan>();
-  for (const span of [...holds, ...faults]) busy.add('', span);
+  for (const span of [...fullTimes(run), ...faults]) busy.add('', span);
   const askers = grouped(
-    run.turns.all.filter(({ asked }) => asked),
+    run.turns.all.filter(({ asked, key }) => asked && isWatched(key, run)),
     ({ asker }) => asker,
   );
   return [...askers.values()]

@@ -70,8 +70,11 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   const { by: culprit, what, exchange } = change;
   if (culprit === undefined || culprit === entry.owner || !(what === 'deleted' || what === 'overwritten' || what === 'renewed'))
     return undefined;
-  if (what !== 'deleted' && !hasOneHolder(run.contract)) return undefined;
   const victim = holdOn(entry, change.at, run);
+  // Holders may share a count or a time to live. A separate key for the writer has one holder.
+  const isWritersKey = run.contract.readWrite && !victim?.shared && entry.created.key !== entry.key;
+  const isOwnKey = isWritersKey && entry.created.entry === undefined && !entry.created.adds;
+  if (what !== 'deleted' && !hasOneHolder(run.contract) && !isOwnKey) return undefined;
   if (!victim || (what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run))) return undefined;
   const { name, verb } = WRONGS[what];
   const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
@@ -89,7 +92,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     name,
     contenders: [culprit, victim.asker],
     key: victim.key,
-    text: `${culprit} ${verb} ${keyInWords(entry.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
+    text: `${culprit} ${verb} ${keyInWords(entry.created.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
     advice: sharesSession(culprit, entry, change.at, run)
       ? OWN_IDENTITY
       : isAcquire

@@ -1,8 +1,10 @@
 /** Wake up: a waiter that runs and is connected gets a lock that is free. Backoff, lock delays and fair queues are no breach. */
 
 import type { Entry } from '../../history/entries.ts';
+import { grantedEntriesOf } from '../../history/held-key.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
@@ -10,6 +12,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
+import { deadlockIn } from './deadlock.ts';
 import { type Accusation, askLine, changeLine, enterLine, errorInWords, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
 
@@ -29,7 +32,14 @@ const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, ru
   const from = Math.max(stalledAt, Math.max(...run.entries.stores.map((store) => run.entries.watchedSince(store, to))));
   if (from >= to) return undefined;
   // The grant that ends the stall is in nobody's way.
-  const entries = run.entries.ofKey(key, from - RECORDING_LAG, to - RECORDING_LAG);
+  const isOfOtherPermit = (entry: Entry): boolean =>
+    run.contract.permits !== undefined &&
+    run.turns
+      .ofOwner(entry, entry.created.earliestAt)
+      .some(({ entered, exited }) => entered && entered.at <= from && (exited?.at ?? NEVER) >= to - RECORDING_LAG);
+  const entries = run.entries.ofKey(key, from - RECORDING_LAG, to - RECORDING_LAG).filter((entry) => !isOfOtherPermit(entry));
+  // Permits are not always granted in the order of a queue.
+  if (run.contract.permits && entries.some((entry) => entry.owner !== process && entry.to >= to - RECORDING_LAG)) return undefined;
   const [first] = entries.filter((entry) => entry.to >= to - RECORDING_LAG);
   if (first && !(first.created.queued && first.owner === process)) return undefined;
   // An owner that has queued again waits behind its own abandoned entry.
@@ -155,8 +165,15 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, run: RunState)
   };
 };
 
+/** Only then does a shared key show that it has room. A semaphore may also keep a count, or a list of its free permits. */
+const hasEntryForEachHolder = (run: RunState): boolean =>
+  run.holds.all.every((hold) => grantedEntriesOf(hold, run).some(({ created }) => !created.adds));
+
 export function* wakeUp(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
-  if (stalls.length === 0 || !hasOneHolder(run.contract)) return;
+  if (stalls.length === 0 || run.contract.oncePer) return;
+  const deadlocks = stalls.flatMap((stall) => deadlockIn(stall, run) ?? []);
+  yield* deadlocks;
+  if (deadlocks.length > 0 || !(hasOneHolder(run.contract) || hasEntryForEachHolder(run))) return;
   const handovers = handoversIn(run);
   for (const stall of stalls) {
     const opening = openingOf(stall, run);

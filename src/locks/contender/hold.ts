@@ -18,6 +18,7 @@ export class Hold {
     this.#line = { op, key };
     this.#holder = holder;
     recorder.record({ type: 'enter', op, key, ...(holder?.program && { program: true }), ...(shared && { shared }) });
+    holder?.onLateReport?.((said) => recorder.record({ type: 'late-report', key, said }));
     if (holder?.program)
       recorder.recordIfInside = async () => {
         if (!(await this.#hasLeft()) && this.#isOpen) recorder.record({ type: 'inside', op, key });

@@ -18,6 +18,7 @@ import { EndedError } from '../custom/driver.ts';
 import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
 import { Loop } from './loop.ts';
+import { withOwnName } from './other-name.ts';
 import { ProgramStops } from './program-stops.ts';
 import type { Assignment, FromContender, ToContender } from './protocol.ts';
 import type { Recorder } from './recorder.ts';
@@ -245,7 +246,7 @@ process.on('disconnect', () => {
 process.on('message', (message: ToContender) => {
   switch (message.type) {
     case 'assignment':
-      return void serve(message).catch(fail);
+      return void serve(withOwnName(message)).catch(fail);
     case 'log':
       // The first message of another run. A `stop` for the last one may still have come after `idle`.
       run = new Run();

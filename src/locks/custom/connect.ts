@@ -22,6 +22,7 @@ import { type AskerDriver, EndedError, type LockDriver } from './driver.ts';
 import { commandWithHosts, type Hosts, openHostNames, resolveInThisProcess } from './host-names.ts';
 import { KeyLookup } from './key-lookup.ts';
 import { ModuleDriver } from './module-driver.ts';
+import { oneAtATime } from './one-at-a-time.ts';
 import { OtherHolders } from './other-holders.ts';
 import { fillPlaceholders } from './placeholders.ts';
 import { ProgramDriver } from './program-driver.ts';
@@ -115,12 +116,17 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
   const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
-  // A warm-up would use up a period, or leave a leader's record that keeps the others out.
-  const warmUp = contract.oncePer || contract.leader ? awaitRequest : acquireOnce;
+  const { otherName } = contender.workload.roles?.[contender.name] ?? {};
+  // A warm-up would use up a period, leave a record that keeps the others out, or use another name before its time.
+  const staysCold = contract.oncePer || contract.leader || traits?.keepsLock || otherName;
+  const warmUp: typeof acquireOnce = async (asker, name) => {
+    await asker.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
+    return staysCold ? true : oneAtATime(`${contender.history}.warm-up`, () => acquireOnce(asker, name));
+  };
   const askers = askersOf(contender.workload, contender.name);
   const driver = open(await (traits && isFirst ? startWarm(start, askers, warmUp, mayBeStarting) : start()));
-  const key = isSeen ? traits?.key : undefined;
-  if (key !== undefined && isFirst && warmUp === acquireOnce && !traits?.staysWhenFree) await awaitFreedKey(lookup, key, clock);
+  const key = isSeen && !otherName ? traits?.key : undefined;
+  if (key !== undefined && isFirst && !staysCold && !traits?.staysWhenFree) await awaitFreedKey(lookup, key, clock);
   const answering = isSeen || !traits ? [] : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
     driver,
@@ -212,14 +218,8 @@ const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Prom
   }
 };
 
-const awaitRequest = async (driver: AskerDriver): Promise<boolean> => {
-  await driver.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
-  return true;
-};
-
 /** @returns whether the lock was granted; then it has been released */
 const acquireOnce = async (driver: AskerDriver, name: string): Promise<boolean> => {
-  await driver.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
   const outcome = await within(WARM_UP_LIMIT, `${name} acquiring its lock for the first time`, driver.acquire());
   if ('refused' in outcome) return false;
   await within(WARM_UP_LIMIT, `${name} releasing its lock`, driver.release());
@@ -276,7 +276,7 @@ const startDriver = async (lock: CustomLockAssignment, contender: ContenderConte
   return new ProgramDriver({
     command: commandWithHosts(hosts, source.command.map(fill)),
     environment: { ...environment, ...variablesOf(contender, lock, context), ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }) },
-    word,
+    word: role.otherName ? undefined : word,
     lockName,
     hasNoReaders: !isPreflight && !readWrite,
     log: (text) => void process.stdout.write(text),

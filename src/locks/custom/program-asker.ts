@@ -28,6 +28,7 @@ export class ProgramAsker implements AskerDriver {
   /** Aborted when the current hold may have ended. */
   #hold: AbortController | undefined;
   #onRenewal: (() => void) | undefined;
+  #onLateReport: ((said: 'lost' | 'renewed') => void) | undefined;
   /** It has reported that its current release was cancelled, and has released again. */
   #hasRepeatedRelease = false;
 
@@ -59,7 +60,8 @@ export class ProgramAsker implements AskerDriver {
   }
 
   receive(message: ProgramMessage): void {
-    if (message.type === 'renewed') this.#onRenewal?.();
+    if (this.#waitsForGo && (message.type === 'lost' || message.type === 'renewed')) this.#onLateReport?.(message.type);
+    else if (message.type === 'renewed') this.#onRenewal?.();
     else if (message.type === 'unreleased') {
       this.#hasRepeatedRelease = true;
       this.#send('leave');
@@ -144,6 +146,9 @@ export class ProgramAsker implements AskerDriver {
       leaveSignal: hold.signal,
       onRenewal: (listener) => {
         this.#onRenewal = listener;
+      },
+      onLateReport: (listener) => {
+        this.#onLateReport = listener;
       },
       hasLeft: async () => {
         // Everything that the program has printed by now is read within two turns of the event loop.

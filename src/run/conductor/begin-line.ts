@@ -42,7 +42,7 @@ export const beginLineOf = (
   // The judge looks for the lock of each key that the work names, unless the test keeps the holders of an application inside.
   const hasLockPerKey = traits?.jobLock !== undefined || (traits?.service !== undefined && (!application || isUnkept));
   // An adapter keeps the question of a story. An application has stories of its own.
-  const asked = askedBy((application ? undefined : scenario.stories[topology]) ?? story, topology);
+  const asked = askedBy((application || traits?.keepsLock ? undefined : scenario.stories[topology]) ?? story, topology);
   return {
     type: 'begin',
     version: HISTORY_VERSION,
@@ -54,6 +54,7 @@ export const beginLineOf = (
     seed,
     ...(asked && { asked }),
     keys,
+    ...(traits?.otherKeys && { otherKeys: traits.otherKeys }),
     ...(contract && { contract }),
     ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),

@@ -230,7 +230,7 @@ export class Conductor implements Disposable {
     processOptions: Pick<TestbedOptions, 'clockSteps' | 'mayEnd'>,
   ): Promise<Testbed> {
     const { plan, folder, deployment, environment, origin, signal } = this.#options;
-    const { jobLock, service } = plan.lock.customLock?.traits ?? {};
+    const { jobLock, service, otherKeys = [] } = plan.lock.customLock?.traits ?? {};
     const pattern = jobLock ? patternOf(jobLock) : service?.locks?.pattern;
     // The busiest key is known to be a lock before its first acquire.
     const patterns = pattern === undefined ? [] : [pattern, ...(service?.busiestKey === undefined ? [] : [service.busiestKey])];
@@ -241,7 +241,7 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: { exact: this.#keys, name: this.#lockName, patterns, acquires: service?.locks?.acquires },
+        keys: { exact: [...this.#keys, ...otherKeys], name: this.#lockName, patterns, acquires: service?.locks?.acquires },
         onFailure: (error) => this.#failure.abort(error),
       },
       program: plan.lock.customLock && { ...plan.lock.customLock, environment, lockName: this.#lockName },

@@ -68,6 +68,8 @@ const manners = z.object({
   askers: z.number().int().positive().optional(),
   cancels: z.literal(true).optional(),
   key: z.string(),
+  otherKeys: texts.optional(),
+  keepsLock: flag,
   ownTtl: z.number().positive().nullable().optional(),
   leaseInValue: z.literal(true).optional(),
   askedTtl: z.number().positive().optional(),

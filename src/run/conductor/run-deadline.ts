@@ -10,6 +10,7 @@ const START_AND_STOP_LIMIT: Millis = 120_000;
 /** Each wait of a trial has a limit of its own, and the first that is missed ends the story. */
 const TRIAL_LIMIT: Millis = 90_000;
 const TRIAL_LEASES = 20;
+const PROBE_ROUNDS = 4;
 
 /** The trigger and the proof may each take the limit, in addition to a fixed delay. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
@@ -18,7 +19,7 @@ const longestStep = (step: Step, ttl: Millis): Millis => {
   const triggerDelay = when.on === 'time' ? when.at : when.on === 'chance' ? when.between[1] : plus;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
   const trialTime = 'trial' in step ? TRIAL_LIMIT + TRIAL_LEASES * ttl + (typeof step.trial.lasts === 'number' ? step.trial.lasts : 0) : 0;
-  return (step.atLatest ?? limit) + limit + triggerDelay + faultTime + trialTime;
+  return (step.atLatest ?? limit) + limit + triggerDelay + faultTime + trialTime * ('trial' in step && step.trial.probe ? PROBE_ROUNDS : 1);
 };
 
 /** The recovery may also wait for an orphaned session, which lasts twice its length. */

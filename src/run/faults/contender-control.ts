@@ -1,4 +1,6 @@
 /** What faults and the nemesis may do to contenders. */
+
+import type { ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
@@ -34,6 +36,8 @@ export interface ContenderControl {
   restart(contender: string): Promise<void>;
   /** Blocks its event loop for so long, from the moment the request arrives. */
   block(contender: string, duration: Millis): void;
+  /** What its driver reports about a custom lock. Absent for the copies of a service. */
+  traits?(contender: string): Promise<ReportedTraits>;
   /** Reads its wall clock. */
   wall(contender: string): Promise<Millis>;
   /** Sets how far its wall clock is ahead of the host's. Only in a run that was planned with `contenderClocks`. */

@@ -18,7 +18,9 @@ export const CAUSES: readonly HuntCause[] = [
   ...BREACH_NAMES.map((breach) => {
     const { duty, title } = BREACHES[breach];
     const name = DUTIES[duty];
-    return { ...HUNT_CAUSES[name], name, breach, sentence: `${title}.` };
+    // An overlap may follow the use of another name by chance.
+    const dependsOnTime = HUNT_CAUSES[name].dependsOnTime || breach === 'release:other-name';
+    return { ...HUNT_CAUSES[name], dependsOnTime, name, breach, sentence: `${title}.` };
   }),
   ...Object.entries(HUNT_CAUSES).flatMap(([name, { sentence, ...traits }]) =>
     sentence ? { ...traits, name: name as HuntCauseName, sentence } : [],
@@ -54,9 +56,16 @@ export const idOf = ({ breach, name }: HuntCause): string => breach ?? name;
 /** `names`: of single causes, or of their groups. */
 export const isAmong = (cause: HuntCause, names: ReadonlySet<string>): boolean => names.has(cause.name) || names.has(idOf(cause));
 
-/** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group. */
+/** Whether a breach can lead to a failure that names no duty: to a blocked lock, or to two holders. */
+const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause): boolean =>
+  breach !== undefined &&
+  (effect.isStandstill
+    ? isStandstill
+    : (effect.name === 'split-brain' || effect.name === 'lost-update') && (BREACHES[breach].endsLock || name === 'false-grant'));
+
+/** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group, or for one that explains it. */
 export const isReported = (cause: HuntCause, ids: ReadonlySet<string>): boolean =>
-  CAUSES.some((other) => ids.has(idOf(other)) && (cause.breach ? other === cause : other.name === cause.name));
+  CAUSES.some((other) => ids.has(idOf(other)) && (cause.breach ? other === cause : other.name === cause.name || explains(other, cause)));
 
 /** The first finding of a run that shows the cause. */
 export const findingOf = (cause: HuntCause, { checks }: RunResult): Finding | undefined =>

@@ -1,4 +1,6 @@
 /** What a hunt knows of a lock and its servers. It decides which faults are tried: only those that a correct lock survives. */
+
+import type { Contract } from '../../model/contract.ts';
 import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -28,6 +30,11 @@ export interface HuntProfile {
   readonly isInProcess: boolean;
   /** Waiters stand in a queue on the servers. */
   readonly queues: boolean;
+  readonly contract?: Contract | undefined;
+  /** It enters only when replicas have its key. */
+  readonly waitsForReplicas?: boolean;
+  /** A rival stayed blocked after its release. */
+  readonly keepsLock?: boolean;
   /** Several askers of one process share the lock's client or its object. */
   readonly hasSiblings?: boolean;
   /** An acquire or a release can be cancelled. */
@@ -69,6 +76,9 @@ export const profileOf = (lock: LockDefinition, requested: Millis | undefined): 
     extends: traits?.extends ?? lock.lease,
     isInProcess: source?.kind !== 'program',
     queues: traits ? traits.queues === true : can(topology, 'queues'),
+    contract: lock.contract,
+    waitsForReplicas: traits?.waitsForReplicas === true,
+    keepsLock: traits?.keepsLock === true,
     hasSiblings: traits?.askers !== undefined,
     cancels: traits?.cancels === true,
     ownWork: traits?.jobDuration,

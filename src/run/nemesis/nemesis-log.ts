@@ -3,6 +3,7 @@
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body, FaultLine, FaultPhase, Milestone } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
+import type { RoundKind } from '../../model/trial.ts';
 import type { AimedFault, Proof } from '../faults/fault.ts';
 
 /** A fault with the step that injected it. */
@@ -53,6 +54,10 @@ export class NemesisLog {
 
   milestone(step: string, what: Milestone['what'], detail: string, node?: string): void {
     this.#write({ type: 'milestone', step, what, ...(node !== undefined && { node }), detail });
+  }
+
+  round(step: string, round: RoundKind): void {
+    this.#write({ type: 'milestone', step, what: 'probing', round, detail: round.replaceAll('-', ' ') });
   }
 
   #write(body: Body): void {

@@ -1,10 +1,12 @@
 /** Which stories fit a custom lock, and how they are adapted to it. */
+
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { customLockDefinition } from './custom-lock-definition.ts';
+import { needsMeasuredRenewal } from './fit/newly-fit.ts';
 import { comparedLeaseInWords, longLeaseInWords, waitsForLongLease } from './lease-time.ts';
 import { planRun } from './plan-run.ts';
 
@@ -33,11 +35,10 @@ describe('an unfit scenario is refused with its reason', () => {
       program({}, 'independent'),
       /^client-clock-jump has the fault step-contender-clock, which would hit the contender/,
     ],
-    ['cut-off-briefly', module(), /^cut-off-briefly needs a lock that renews its lease on request/],
-    ['cut-off-holder', program({ jobDuration: 2_000 }), /^cut-off-holder needs a lock that renews its lease on request/],
+    ['late-extend', module(), /^late-extend needs a lock that renews its lease/],
+    ['cut-off-holder', program({ jobDuration: 2_000 }), /^cut-off-holder needs a lock that renews its lease/],
     ['ignore-validity', module(), /^ignore-validity tests a holder that works for longer than its lease, not the lock/],
     ['pause-holder-before', program({ leaseInValue: true }), /^pause-holder-before waits for a key to expire/],
-    ['lost-connection', program({ leaseInValue: true }), /^lost-connection needs a lock that renews its lease on request/],
     ['fenced-holder', program(), /gives no fencing token/],
     [
       'node-crash-minority',
@@ -113,17 +114,25 @@ it('allows for a session that renews itself, and for a lock delay after it', () 
   expect(story.steps[0]?.detain).toMatchObject({ atMost: 80_000 });
 });
 
-it('is cut off inside once it was seen to renew its lease, unless it extends that on cue', () => {
-  const { story } = plan('cut-off-holder', program({ ownTtl: 6_000 }));
-  expect(story.steps).toMatchObject([
-    { name: 'inside', when: { type: 'enter', by: 'c1' }, detain: { until: 'exit of c2' } },
-    { name: 'renewed', when: { type: 'ok', f: 'extend', by: 'c1' }, limit: 6_000, leftOut: expect.stringMatching(/renews its lease/) },
-    { name: 'cut', when: { on: 'previous' }, inject: { kind: 'cut' } },
-    { name: 'b', let: ['c2'] },
-    { name: 'back', heal: ['cut'] },
+it('keeps a holder that does not renew past its lease only where the story asks what it does then', () => {
+  const holdIn = (name: string, customLock: CustomLock) => plan(name, customLock).story.workload.roles?.['c1']?.hold?.[1];
+  expect(holdIn('cut-off-briefly', program({ ownTtl: 5_000 }))).toBeLessThan(5_000);
+  expect(holdIn('cut-off-briefly', program({ ownTtl: 5_000, renews: true }))).toBeGreaterThan(5_000);
+  expect(plan('cut-off-holder', program({ ownTtl: 5_000 })).story.steps[0]?.detain?.atMost).toBeGreaterThan(5_000);
+});
+
+it('only proves the finding of the preflight for a lock that stays taken', () => {
+  expect(plan('pause-holder', program({ keepsLock: true })).story.steps).toMatchObject([{ trial: { probe: 'release' } }]);
+});
+
+it('tells the runs that an older baseline cannot cover', () => {
+  const isNew = (name: string, customLock: CustomLock) => needsMeasuredRenewal(plan(name, customLock));
+  expect([program(), program({ renews: true }), module({ extends: true })].map((lock) => isNew('cut-off-holder', lock))).toEqual([
+    true,
+    false,
+    false,
   ]);
-  expect(story.workload.roles?.['c1']).toEqual({ attempts: 1, hold: [100, 100] });
-  expect(plan('cut-off-holder', module({ extends: true })).story.steps.map(({ name }) => name)).toEqual(['cut', 'b', 'back']);
+  expect([isNew('lost-connection', program({ renews: true })), isNew('pause-holder', program())]).toEqual([true, false]);
 });
 
 it('runs stories that wait for the end of a lease only if it has one, or if the story also fits sessions', () => {

@@ -1,10 +1,11 @@
 /** Adapts a story, which is written for a mutex, to what its lock promises. */
+
 import { type Contract, contractInWords, isMutex, MUTEX } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { profileOf, steeringOf } from '../../model/lock-profile.ts';
 import { LONGEST_AWAITED_PERIOD, lateTimerOf, type Period } from '../../model/period.ts';
-import { contenderNames, type Role, type Step, type Story } from '../../model/scenario.ts';
+import { contenderNames, hasTrials, type Role, type Step, type Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { holdsAwaited, withLongerLimits } from './limits.ts';
 import { injects, isExtended, losesLockInFailover, mapSteps, namesContenders, waitsFor, withoutExtensions } from './story-steps.ts';
@@ -74,8 +75,9 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
   const companions = all.slice(contenders);
   const workload = { ...story.workload, contenders: all.length };
   const firstEntry = story.steps.find((step) => waitsFor(step, 'enter'));
-  if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
   const accompanied = { ...story, workload: { ...workload, companions, waiting: [...waiting, ...companions] } };
+  if (takesOrders && hasTrials(story)) return accompanied;
+  if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
   // They must reach the same server as the holder, and keep their leases for as long.
   const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
   if (!extend && !connects) return accompanied;
@@ -85,7 +87,7 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
 /** Stories aim their faults at c1, and need it to conflict with all others. If a story names no contender, every other one reads. */
 const withReaders = (story: Story): Story => {
   const everyOther = contenderNames(story.workload.contenders).filter((_, index) => index % 2 === 0);
-  return withRoles(story, namesContenders(story) ? ['c1'] : everyOther, () => ({ shared: true }));
+  return withRoles(story, namesContenders(story) || hasTrials(story) ? ['c1'] : everyOther, () => ({ shared: true }));
 };
 
 /** The next holder of a self-driven program may use a free permit, and not that of the holder under test. So the step waits for a whole lease. */

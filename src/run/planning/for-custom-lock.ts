@@ -52,7 +52,7 @@ export const forCustomLock = (original: Story, customLock: CustomLock, requested
   const lock = profileOf(customLock);
   const leased = forRenewal(withLease(original, leaseOf(original, customLock, requested), lock.delay), lock);
   const tolerant = withTolerantSteps(leased, lock, scenario);
-  const steered = forSteering(tolerant, lock, scenario);
+  const steered = forSteering(tolerant, lock);
   return expectedToHold({ ...steered, recovery: recoveryOf(steered, lock) });
 };
 
@@ -96,14 +96,20 @@ const mapDetentions = (story: Story, change: (atMost: Millis) => Millis): Story 
   mapSteps(story, (step) => (step.detain ? { ...step, detain: { ...step.detain, atMost: change(step.detain.atMost) } } : step));
 
 /**
- * The test extends a lease only if the lock renews on demand. And it detains no holder past a lease that nobody renews, since it would cause that
+ * The test extends a lease only if the lock renews on demand. And it keeps no holder past a lease that nobody renews, since it would cause that
  * overlap itself. A lease that was timed by a takeover includes the wait for the rival's next attempt, so the real one may be half as long.
  */
 const forRenewal = (story: Story, { steering, renewal, hasLease, isObserved }: LockProfile): Story => {
-  if (isExtended(story)) return renewal === 'on-demand' ? story : withoutExtensions(story);
-  if (steering !== 'orders' || renewal === 'by-itself' || !(isObserved || hasLease)) return story;
-  const most = Math.round((isObserved ? 0.9 : 0.45) * story.workload.ttl);
-  return mapDetentions(story, (atMost) => Math.min(most, atMost));
+  const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
+  const share = (part: number): Millis => Math.round((isObserved ? part : 0.45) * story.workload.ttl);
+  const detained = (long: Story): Story => mapDetentions(long, (atMost) => Math.min(share(0.9), atMost));
+  if (!isExtended(story)) return isUnrenewed ? detained(story) : story;
+  if (renewal === 'on-demand') return story;
+  const unextended = withoutExtensions(story);
+  // Such a story asks what the holder does at the end of its lease.
+  if (!isUnrenewed || !hasLease || isLongWork(story) || expectsOverrun(story)) return unextended;
+  const most = share(0.6);
+  return mapRoles(detained(unextended), (role) => (role.hold && role.hold[1] > most ? { ...role, hold: [most, most] } : role));
 };
 
 /** After a lease has ended, the next contender enters within this time. */

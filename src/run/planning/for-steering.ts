@@ -6,27 +6,10 @@ import { holdsAwaited, withLongerLimits } from './limits.ts';
 import { awaitsPromotion, injects, keptBy, letsIn, mapSteps, waitsFor } from './story-steps.ts';
 
 /** `story`: it has the lease of the lock. */
-export const forSteering = (story: Story, lock: LockProfile, scenario: string): Story => {
-  if (lock.steering === 'orders') return lock.hasLease ? afterFirstRenewal(story, lock, scenario) : withRepeatedLoss(story);
+export const forSteering = (story: Story, lock: LockProfile): Story => {
+  if (lock.steering === 'orders') return lock.hasLease ? story : withRepeatedLoss(story);
   const { roles: _, ...workload } = story.workload;
   return (lock.steering === 'gates' ? forGates : forUnsteered)({ ...story, workload }, lock);
-};
-
-/** Delays the first step until the holder has renewed its lease. Without a renewal, the run is skipped. */
-const afterFirstRenewal = (story: Story, { renewal }: LockProfile, scenario: string): Story => {
-  const [first, ...rest] = story.steps;
-  if (renewal !== 'unknown' || !story.needs?.includes('renewal') || first?.when.on !== 'event') return story;
-  const { when, detain, ...delayed } = first;
-  const { ttl } = story.workload;
-  const renewed: Step = {
-    name: 'renewed',
-    when: { on: 'event', type: 'ok', f: 'extend', ...(when.by !== undefined && { by: when.by }) },
-    limit: ttl,
-    leftOut: `${scenario} needs a lock that renews its lease by itself, and this one did not within ${ttl / 1_000} s`,
-    let: [],
-  };
-  const inside: Step = { name: 'inside', when, ...(detain && { detain }), let: [] };
-  return { ...story, steps: [inside, renewed, { ...delayed, when: { on: 'previous' } }, ...rest] };
 };
 
 const FURTHER_TURNS = [2, 3];

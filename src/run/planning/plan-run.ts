@@ -18,6 +18,7 @@ import { forCustomLock, withNewcomer, withRequestedLease } from './for-custom-lo
 import { forServerCount } from './for-server-count.ts';
 import { withHoldTime, withTtl } from './hold-time.ts';
 import { withTurns } from './in-turn.ts';
+import { forKeptLock } from './kept-lock.ts';
 import { checkLease, lockOptionsOf, type Overrides, withContenders, withThresholds } from './overrides.ts';
 
 /** One run, ready to be executed. */
@@ -46,8 +47,10 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   if (ofApplication) return planForApplication(scenario, definition, ofApplication, overrides);
   const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
   const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
-  // This adapter comes first: it decides whether the story fits.
-  const original = isReplay ? chosen : withDeathAtEntry(chosen, contract, definition);
+  // These adapters come first: they decide whether the story fits.
+  const original = isReplay
+    ? chosen
+    : forKeptLock(withDeathAtEntry(chosen, contract, definition), scenario.name, definition, overrides.chosen);
   checkFit(scenario.name, { story: original, topology, lock: definition, contract, externalServers, holdTime, isReplay });
   // With `--on zookeeper`, a custom lock also runs on a single ZooKeeper where the scenario needs one.
   const customLock = definition.customLock && { ...definition.customLock, on: topology };

@@ -1,6 +1,6 @@
 /**
  * Finds out the traits of a custom lock before it is tested, without faults. One copy acquires the lock twice, which shows its key and its lease.
- * During the second hold another copy asks for the lock, which shows whether it is refused.
+ * During the second hold another copy asks for the lock, which shows whether it is refused. The experiments on its lease follow.
  */
 
 import { type Contract, hasOneHolder, isMutex, MUTEX } from '../../model/contract.ts';
@@ -16,14 +16,15 @@ import { clientsOf } from '../../servers/kinds.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
+import { handTo, isLeaseNeeded, keepsLockInWords } from './lease-experiments.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
 import { observeJob, unreadableWorkLog } from './observe-job.ts';
 import { actsAsService } from './observe-service.ts';
 import {
+  changedKeys,
   contentIn,
   expires,
   hasExpired,
-  isRenewed,
   keyGoneBeforeEnter,
   keyOfLock,
   leaseOf,
@@ -38,6 +39,7 @@ import {
 } from './observed-keys.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks, competeForLock, isRefusal } from './second-copy.ts';
+import { completeLease, shortLeaseOn } from './seen-lease.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 import { preflightOfService } from './service-preflight.ts';
 import { LOAD_HINT } from './service-refusals.ts';
@@ -114,9 +116,11 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     const broken = options.contract?.reentrant && (await inspectInnerRelease(bed, name, before, enter, options));
     if (broken) return { customLock: { source, on, traits: broken }, servers: await servers.serversInUse(broken.key) };
     const hold = await inspectFirstHold(bed, name, on, before, enter, options);
-    const traits = hold.reported.contract?.oncePer
-      ? await inspectPeriodicHold(bed, name, hold)
-      : await inspectSecondHold(bed, name, on, hold, options);
+    const traits = hold.keepsLock
+      ? traitsOfKeptLock(hold)
+      : hold.reported.contract?.oncePer
+        ? await inspectPeriodicHold(bed, name, hold)
+        : await inspectSecondHold(bed, name, on, hold, options);
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (cause) {
     if (bed.hasCalls && !options.signal.aborted) throw new ServiceFound();
@@ -150,6 +154,7 @@ interface FirstHold {
   readonly keysDuringHold: Keys;
   /** How long the copy took to get the lock. */
   readonly acquireTime: Millis;
+  readonly keepsLock?: true;
 }
 
 /**
@@ -171,8 +176,6 @@ const inspectInnerRelease = async (
   return released && { ...reported, ...released, sameValue: false, fenced: false };
 };
 
-const changedKeys = (before: Keys, now: Keys): string[] => [...now.keys()].filter((key) => contentIn(before, key) !== contentIn(now, key));
-
 /** On a busy machine, a short lease may end before its key is seen. */
 const MOST_HOLDS = 3;
 
@@ -183,7 +186,7 @@ const inspectFirstHold = async (
   on: TopologyKind,
   before: Keys,
   enter: EventOf<'enter'>,
-  { contract: stated, say }: PreflightOptions,
+  { contract: stated, say, ttl }: PreflightOptions,
 ): Promise<FirstHold> => {
   const { servers, contenders } = bed;
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
@@ -200,13 +203,19 @@ const inspectFirstHold = async (
     held = await holdAgain(bed);
     newKeys = changedKeys(before, held);
   }
-  if (newKeys.length > 0) bed.startSecondCopy();
+  const readsTtl = leaseOf([held], keyOfLock(word, held, newKeys)).ownTtl === undefined && !clientsOf(on)?.sessions;
+  if (newKeys.length > 0) bed.startSecondCopy(readsTtl ? shortLeaseOn(on, ttl) : undefined);
   await endHold(bed, name, word);
   if (newKeys.length === 0) throw keyGoneBeforeEnter(name, word, events) ?? noKeyFound(name, on);
   const mayKeepKey = reported.contract?.leader ?? reported.contract?.oncePer;
   let released = mayKeepKey ? newKeys : await keysOfRelease(bed, word, held, newKeys);
   if (released.length === 0) {
-    if (!clientsOf(on)?.hasElections)
+    const hasElections = clientsOf(on)?.hasElections;
+    if (!hasElections && (await blocksRival(bed, name, word))) {
+      say(keepsLockInWords(name));
+      return { reported, key: keyOfLock(word, held, newKeys), keysDuringHold: held, acquireTime, keepsLock: true };
+    }
+    if (!hasElections)
       throw new UsageError(`${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`, {
         hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
       });
@@ -219,6 +228,27 @@ const inspectFirstHold = async (
   if ((await contenders.traits(FIRST_COPY)).entersUnasked) throw didNotWait(name, word);
   return { reported, key: keyOfLock(word, held, released), keysDuringHold: held, acquireTime };
 };
+
+/** A copy gets a free lock within this time. */
+const FREE_GRANT: Millis = 1_000;
+
+/** Whether the first copy has finished its release, and the second one stays out. */
+const blocksRival = async (bed: PreflightBed, name: string, word: string): Promise<boolean> => {
+  if (!bed.events.some((event) => event.type === 'ok' && event.f === 'release')) return false;
+  await checkSecondCopyAsks(bed, name, word);
+  return (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined;
+};
+
+/** A run must prove the finding, with a lease that is long enough to show it. */
+const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTraits => ({
+  ...reported,
+  key,
+  ownTtl: PREFLIGHT_TTL,
+  ...leaseOf([keysDuringHold], key),
+  keepsLock: true,
+  sameValue: false,
+  fenced: false,
+});
 
 /** Another key, such as a counter, may expire before the lock is released. So a key that is called like the lock comes first. */
 const keysOfRelease = async (bed: PreflightBed, word: string, held: Keys, newKeys: readonly string[]): Promise<readonly string[]> => {
@@ -238,8 +268,9 @@ const inspectSecondHold = async (
   name: string,
   on: TopologyKind,
   { reported, key, keysDuringHold: held, acquireTime }: FirstHold,
-  { confinedOn, say }: PreflightOptions,
+  options: PreflightOptions,
 ): Promise<LockTraits> => {
+  const { confinedOn, say } = options;
   const { servers } = bed;
   const { contract = MUTEX } = reported;
   const isConfined = confinedOn !== undefined;
@@ -253,21 +284,20 @@ const inspectSecondHold = async (
   const inValue =
     can(on, 'redis') && hasOneHolder(contract) ? leaseInValue(contentIn(heldAgain, key), bed.wall, timeLeft(heldAgain, key)) : undefined;
   const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
-  // No run will observe a lease in the value, or that of a key with several holders, so its renewal must show here.
-  const isHidden = !session && (inValue !== undefined || !hasOneHolder(contract));
-  const renews = isHidden && (await isRenewed(bed, key, inValue ?? lease));
-  if (isHidden && !renews) await holdAnew(bed, name, reported.word);
   const patience = can(on, 'queues') ? QUEUE_PATIENCE : 0;
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
   const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience, contract, say };
   const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
+  const shown = inValue && mayReadValue(bed.events, SECOND_COPY) ? inValue : lease;
+  const seen = { name, on, word: reported.word, key, contract, free, hasSession: session !== undefined };
+  const needsMore = isLeaseNeeded(options) || !hasOneHolder(contract);
+  const measured = needsMore ? await bed.restartingPrograms(() => completeLease(bed, seen, shown)) : shown;
   await checkConfined(bed, name);
   const waitsForDisk = await servers.hasWaitedFor('disk');
   return {
     ...reported,
     key,
-    ...(inValue && mayReadValue(bed.events, SECOND_COPY) ? inValue : lease),
-    ...(renews && { renews }),
+    ...measured,
     ...(free.has(key) && !expires(free, key) && { staysWhenFree: true }),
     sameValue: keepsValue && (secondValue === undefined || secondValue === value),
     ...secondCopy,
@@ -340,16 +370,10 @@ const checkConfined = async (bed: PreflightBed, name: string): Promise<void> => 
   });
 };
 
-export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
+const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
   await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   bed.mark();
   await bed.contenders.gate(FIRST_COPY, 'acquire', 'open');
   await bed.next('its first copy to get the lock again', isEnter, limit);
   return bed.servers.keys();
-};
-
-/** Gives the first copy a fresh lease. */
-const holdAnew = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
-  await endHold(bed, name, word);
-  await holdAgain(bed);
 };

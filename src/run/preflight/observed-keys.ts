@@ -3,7 +3,7 @@ import { type LockTraits, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import { type EventOf, FOR_EVER, type HistoryEvent } from '../../model/event.ts';
-import { type Millis, nanos } from '../../model/time.ts';
+import type { Millis } from '../../model/time.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import type { LockSession } from '../../servers/server.ts';
@@ -140,23 +140,5 @@ export const leaseOfSession = async (
   return { ...(ttl !== PREFLIGHT_TTL && { ownTtl: ttl }), ...lockDelay, ...(renews && { renews }) };
 };
 
-/** Some libraries renew only after 80% of the lease. */
-const LATEST_RENEWAL = 0.9;
-
-/** Whether the holder prolongs the key, or rewrites a lease in its value, before its lease is nearly over. */
-export const isRenewed = async (
-  bed: PreflightBed,
-  key: string,
-  { ownTtl = PREFLIGHT_TTL, leaseInValue }: Pick<LockTraits, 'ownTtl' | 'leaseInValue'>,
-): Promise<boolean> => {
-  if (ownTtl === null) return false;
-  const end = bed.now + nanos(Math.min(RENEWAL_LIMIT, LATEST_RENEWAL * ownTtl));
-  for (let before = await bed.servers.keys(); bed.now < end; ) {
-    await bed.rest(Math.min(RENEWAL_INTERVAL, ownTtl / 20), 'its holder to renew its lease');
-    const now = await bed.servers.keys();
-    if (leaseInValue && contentIn(now, key) !== contentIn(before, key)) return now.has(key);
-    if (timeLeft(now, key) > timeLeft(before, key)) return Number.isFinite(timeLeft(now, key));
-    before = now;
-  }
-  return false;
-};
+export const changedKeys = (before: Keys, now: Keys): string[] =>
+  [...now.keys()].filter((key) => contentIn(before, key) !== contentIn(now, key));

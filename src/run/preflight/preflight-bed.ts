@@ -9,7 +9,7 @@ import { InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import { RUNS } from '../../model/runs-folder.ts';
-import type { Workload } from '../../model/scenario.ts';
+import type { Story, Workload } from '../../model/scenario.ts';
 import { LISTEN, type ServiceOptions, type ServiceTraits, serviceOutputOf } from '../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
@@ -37,6 +37,8 @@ export interface PreflightOptions {
   readonly environment: Readonly<Record<string, string>>;
   /** The lease of `--ttl`. */
   readonly ttl?: Millis | undefined;
+  /** The stories that will be run, if they fit. Undefined if they are not known yet. */
+  readonly stories?: readonly Story[] | undefined;
   /** What the user says that the lock promises. */
   readonly contract?: Contract | undefined;
   readonly say: (line: string) => void;
@@ -75,6 +77,7 @@ export class PreflightBed implements AsyncDisposable {
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
   #restartsPrograms = false;
+  #ttlOfSecondCopy: Millis | undefined;
   #tapFailure: InfrastructureError | undefined;
   /** The links to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
@@ -213,20 +216,23 @@ export class PreflightBed implements AsyncDisposable {
       // A read-write lock shows itself when its first copy reads.
       workload: { ...workload, ...(contract && { contract }), roles: { [FIRST_COPY]: { shared: true } } },
       waiting: [SECOND_COPY],
+      ttlOf: (name) => (name === SECOND_COPY ? this.#ttlOfSecondCopy : undefined),
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
       ...(isConfined && { serversFor: confinedServersFor }),
     });
   }
 
   /** During `work`, a program that ends is started again. */
-  async restartingPrograms(work: () => Promise<void>): Promise<void> {
+  restartingPrograms<T>(work: () => Promise<T>): Promise<T> {
     this.#restartsPrograms = true;
-    await work().finally(() => {
+    return work().finally(() => {
       this.#restartsPrograms = false;
     });
   }
 
-  startSecondCopy(): void {
+  /** `ttl`: the lease that it asks for. Default: that of the first copy. */
+  startSecondCopy(ttl?: Millis): void {
+    this.#ttlOfSecondCopy = ttl;
     this.#wasAcquired = true;
     void this.contenders.restart(SECOND_COPY);
   }

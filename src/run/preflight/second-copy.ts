@@ -1,4 +1,5 @@
 /** A second copy asks for the lock while the first one holds it, without faults: is it refused, and does it ask for the same lock? */
+
 import { type Contract, hasOneHolder } from '../../model/contract.ts';
 import type { LockTraits } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
@@ -6,7 +7,8 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { list } from '../../model/phrases.ts';
 import type { Millis } from '../../model/time.ts';
-import { RELEASE_LIMIT, valueIn } from './observed-keys.ts';
+import { handTo, release } from './lease-experiments.ts';
+import { valueIn } from './observed-keys.ts';
 import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
@@ -17,11 +19,6 @@ const GRANT_LIMIT: Millis = 10_000;
 const QUEUE_INTERVAL: Millis = 20;
 
 export const isRefusal = (event: HistoryEvent): boolean => event.type === 'fail' && event.f === 'acquire' && !event.waits;
-
-const isOf =
-  (copy: string, ...types: readonly HistoryEvent['type'][]) =>
-  (event: HistoryEvent): boolean =>
-    event.writer === copy && types.includes(event.type);
 
 /** Waits until the second copy asks for the lock, and checks that it is the same one. Its gate is closed, so it does not get it yet. */
 export const checkSecondCopyAsks = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
@@ -38,14 +35,6 @@ export const checkSecondCopyAsks = async (bed: PreflightBed, name: string, word:
         hint: 'Let all copies ask for the lock that LOCK_KEY names.',
       },
     );
-};
-
-const release = async (bed: PreflightBed, copy: string): Promise<void> => {
-  const isReleased = (event: HistoryEvent): boolean => 'f' in event && event.f === 'release' && isOf(copy, 'ok', 'fail', 'info')(event);
-  bed.mark();
-  await bed.contenders.gate(copy, 'acquire', 'closed');
-  await bed.contenders.gate(copy, 'exit', 'open');
-  await bed.next('its holder to release the lock', isReleased, 3 * RELEASE_LIMIT);
 };
 
 export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permits: --permits 2.';
@@ -135,15 +124,11 @@ export const competeForLock = async (
   }
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
-  bed.mark();
-  await contenders.gate(FIRST_COPY, 'acquire', 'closed');
-  await contenders.gate(FIRST_COPY, 'exit', 'open');
-  if (!(await bed.next('its second copy to get the released lock', isOf(SECOND_COPY, 'enter'), HOLD_LIMIT)))
+  if ((await handTo(bed, SECOND_COPY, HOLD_LIMIT)) === undefined)
     throw new InfrastructureError(
       `${name}: the second copy did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
     );
   const value = valueIn(await bed.servers.keys(), key);
-  await contenders.gate(SECOND_COPY, 'exit', 'open');
-  await bed.next('its holder to leave', isOf(SECOND_COPY, 'exit'), RELEASE_LIMIT);
+  await release(bed, SECOND_COPY);
   return { ...traits, value };
 };

@@ -1,8 +1,9 @@
 /** Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on a test bed. */
+
 import { join } from 'node:path';
 import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { CopyAssignment, CustomLockAssignment } from '../../model/custom-lock.ts';
-import type { Origin } from '../../model/time.ts';
+import type { Millis, Origin } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { Tap, TapOptions } from '../../servers/links/tap/tap.ts';
@@ -40,6 +41,8 @@ export interface Task extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' |
   readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
   /** Contenders that make no attempt until their gate opens. */
   readonly waiting: readonly string[];
+  /** Replaces the lease that a contender asks for. */
+  readonly ttlOf?: (contender: string) => Millis | undefined;
   /** Replaces the addresses that a contender gets. Default: its own links. The tap is put in front of them. */
   readonly serversFor?: (contender: string) => LockServers;
 }
@@ -95,7 +98,7 @@ export class Testbed implements AsyncDisposable {
   }
 
   /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
-  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ...task }: Task): Promise<void> {
+  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ttlOf, ...task }: Task): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
@@ -112,6 +115,7 @@ export class Testbed implements AsyncDisposable {
     return this.contenders.assign(
       (name, incarnation) => ({
         ...task,
+        workload: { ...task.workload, ttl: ttlOf?.(name) ?? task.workload.ttl },
         ...customLockOf(name),
         type: 'assignment',
         name,

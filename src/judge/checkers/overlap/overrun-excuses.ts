@@ -75,6 +75,10 @@ const slowMachine = ({ hold: { contender }, leaseStart, leaseEnd, until }: Overr
 /** The test kept a holder inside that does not renew its lock, for as long as it was late. */
 const detention = ({ hold, leaseStart, leaseEnd, until }: Overrun, run: RunState): string | undefined => {
   const { lease, session = NEVER } = run.lock;
+  // Such a story asks whether a holder leaves by itself when it cannot reach its servers.
+  const reference = run.begin.reference?.expectation;
+  const isCutOff = run.faults.disturbing(hold.contender, 'servers', leaseEnd, leaseEnd).length > 0;
+  if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;
   const { detained } = run.turns.of(hold);
   const length = detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
   const endsUnrenewed = !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));

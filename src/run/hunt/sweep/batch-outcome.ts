@@ -37,9 +37,14 @@ export const causesIn = (result: RunResult, trials: readonly PlannedTrial[], isS
 export const outcomeOfBatch = async (result: RunResult, trials: readonly PlannedTrial[]): Promise<BatchOutcome> => {
   const firstLines = new Map<string, number>();
   const ends = new Map<string, Milestone['what']>();
+  /** How often each trial began its phase. It begins again, at an earlier request, if its own does not come. */
+  const starts = new Map<string, number>();
+  const probed = new Set<string>();
   await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
     if (event.type !== 'milestone') return;
     if (event.what === 'triggered') firstLines.set(event.step, line);
+    if (event.what === 'entered-phase') starts.set(event.step, (starts.get(event.step) ?? 0) + 1);
+    if (event.what === 'probing') probed.add(event.step);
     ends.set(event.step, event.what);
   });
   const reached = trials.filter(({ name }) => firstLines.has(name));
@@ -48,8 +53,9 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
     return { cause, trials: reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= lastLine) };
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] => reached.filter(({ name }) => ends.get(name) === what);
-  const judged = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
-  const absent = endedAs('missed');
+  const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
+  const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
+  const judged = ended.filter((trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)));
   const [failed] = trials.filter((trial) => !judged.includes(trial) && !absent.includes(trial));
   const isWarm = reached.length > 0;
   const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);

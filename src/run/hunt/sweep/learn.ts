@@ -1,12 +1,20 @@
 /** Reads from a run without faults which requests a lock sends in each of its phases. */
+
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../../model/event.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { type Millis, millis } from '../../../model/time.ts';
-import { type LockPhase, sweptTopics, VICTIM } from '../../../model/trial.ts';
+import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
 
 export interface LearnedRequest {
   readonly phase: LockPhase;
+  /** Set for the writer of a read-write lock. */
+  readonly victim?: string;
+  /** It only sets up a connection, or the like. */
+  readonly isSetup?: true;
+  /** The tap cannot read it, so only its number identifies it. */
+  readonly isBurst?: true;
   /** Its number in the phase, among the heartbeats or among the other requests. On independent servers, among those to one server. */
   readonly number: number;
   readonly isHeartbeat: boolean;
@@ -21,6 +29,8 @@ export interface LearnedLock {
   readonly requests: readonly LearnedRequest[];
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
+  /** It has a lease or a session. */
+  readonly expires: boolean;
   /** Its waiters are notified, and do not poll. */
   readonly listens: boolean;
   /** The lease in its runs. */
@@ -34,16 +44,23 @@ const MOST_IN_PHASE = 8;
 
 type Request = EventOf<'request'>;
 
-/** The victim's requests in the step that is named after this phase. */
-const requestsIn = (events: readonly HistoryEvent[], phase: LockPhase, begin: Begin | undefined): Request[] => {
-  const topics = [...sweptTopics(begin), 'heartbeat'];
+interface LearningStep {
+  readonly name: string;
+  readonly trial: Trial;
+}
+
+/** The victim's requests in this step. */
+const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningStep, begin: Begin | undefined): Request[] => {
+  const { phase } = trial;
+  const topics = [...sweptTopics(begin, phase), 'heartbeat'];
   const lineOf = (what: string): number =>
-    events.findIndex((event) => event.type === 'milestone' && event.step === phase && event.what === what);
+    events.findIndex((event) => event.type === 'milestone' && event.step === name && event.what === what);
   const [from, to] = [lineOf('entered-phase'), lineOf('left-phase')];
   const sent = events
     .slice(from, Math.max(from, to))
     .filter(
-      (event): event is Request => event.type === 'request' && (event.by === VICTIM || phase === 'working') && topics.includes(event.topic),
+      (event): event is Request =>
+        event.type === 'request' && (event.by === victimOf(trial) || phase === 'working') && topics.includes(event.topic),
     );
   return begin?.deciding?.grants === 'majority' ? sent.filter(({ node }) => node === sent[0]?.node) : sent;
 };
@@ -53,13 +70,14 @@ const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Re
   const seen = new Set<string>();
   const numbered = requests.map((request, index) => [request, index + 1] as const);
   const isNew = ([{ shape, topic }, number]: readonly [Request, number]): boolean => {
-    const context = phase === 'working' || phase === 'holding' ? shape : `${requests[number - 2]?.shape} ${shape}`;
+    const context = phase === 'working' || phase === 'holding' || phase === 'starting' ? shape : `${requests[number - 2]?.shape} ${shape}`;
     if (topic === 'burst' && number <= MOST_IN_PHASE / 2) return true;
     if (seen.has(context)) return false;
     seen.add(context);
     return true;
   };
-  return numbered.filter(isNew).slice(0, MOST_IN_PHASE);
+  // The lock's own requests come at the end of a start.
+  return phase === 'starting' ? numbered.filter(isNew).slice(-MOST_IN_PHASE) : numbered.filter(isNew).slice(0, MOST_IN_PHASE);
 };
 
 const effectsByShape = (events: readonly HistoryEvent[]): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
@@ -72,13 +90,12 @@ const effectsByShape = (events: readonly HistoryEvent[]): ReadonlyMap<string, Re
   return effects;
 };
 
-/** `ttl`: the lease that was asked for. */
-export const learnFrom = async (history: HistorySource, phases: readonly LockPhase[], ttl: Millis): Promise<LearnedLock> => {
-  const events = await readEvents(history);
-  const begin = events.find((event) => event.type === 'begin');
+/** `steps`: the phases of one victim. */
+const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep[], begin: Begin | undefined) => {
   const effects = effectsByShape(events);
   const errors = new Map(events.flatMap((event) => (event.type === 'request' && event.errors ? [[event.shape, event.errors]] : [])));
-  const sent = new Map(phases.map((phase) => [phase, requestsIn(events, phase, begin)]));
+  const victim = steps[0]?.trial.victim;
+  const sent = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt.
@@ -90,6 +107,9 @@ export const learnFrom = async (history: HistorySource, phases: readonly LockPha
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
     return [...distinct(others, phase), ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
       phase,
+      ...(victim !== undefined && { victim }),
+      ...(topic === 'other' && { isSetup: true as const }),
+      ...(topic === 'burst' && { isBurst: true as const }),
       number,
       isHeartbeat: topic === 'heartbeat',
       shape,
@@ -97,11 +117,22 @@ export const learnFrom = async (history: HistorySource, phases: readonly LockPha
       errors: errors.get(shape) ?? [],
     }));
   });
+  return { requests, listens };
+};
+
+/** `ttl`: the lease that was asked for. */
+export const learnFrom = async (history: HistorySource, steps: readonly LearningStep[], ttl: Millis): Promise<LearnedLock> => {
+  const events = await readEvents(history);
+  const begin = events.find((event) => event.type === 'begin');
+  const roles = [...grouped(steps, ({ trial }) => victimOf(trial)).values()].map((ofRole) => learnRole(events, ofRole, begin));
+  const requests = roles.flatMap((role) => role.requests);
+  const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     requests,
     renews: begin?.renewed === true || requests.some(({ phase }) => phase === 'holding'),
-    listens,
-    ttl: begin?.ttl ?? begin?.session ?? begin?.askedTtl ?? ttl,
+    expires: lease !== undefined,
+    listens: roles.some(({ listens }) => listens),
+    ttl: lease ?? ttl,
     startTime: millis(events.find(({ type }) => type === 'milestone')?.at ?? 0),
   };
 };

@@ -1,9 +1,12 @@
 /** Lists the trials of a sweep: every request with every fault, the most telling faults first. */
+
+import { RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
-import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
+import { type LockPhase, longerThan, RIVAL, THIRD, type Trial, VICTIM } from '../../../model/trial.ts';
+import { clientsOf } from '../../../servers/kinds.ts';
 import { isServerError } from '../../faults/at-request.ts';
 import type { HuntProfile } from '../profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
@@ -19,8 +22,8 @@ export interface PlannedTrial {
   readonly isAlone?: true;
 }
 
-/** A fault, and the phases in which it tells something that the others do not. Default: all. */
-type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next'> & { readonly phases?: readonly LockPhase[] };
+/** A fault, and the phases in which it tells something that the others do not. Default: all but `starting`. */
+type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next' | 'race'> & { readonly phases?: readonly LockPhase[] };
 
 const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
@@ -59,6 +62,16 @@ const SINGLE_FAULTS: readonly Variant[] = [
   { fault: 'lock-timeout' },
 ];
 
+/** Only a lock that renews has two requests under way. */
+const RACES: readonly Variant[] = [
+  { fault: 'late-request', race: true, rival: 'gone', phases: ['holding', 'releasing'] },
+  { fault: 'late-reply', race: true, rival: 'gone', phases: ['holding', 'releasing'] },
+  { fault: 'late-request', race: true, phases: ['holding'] },
+];
+
+/** Each of these trials starts a process. */
+const AT_START: Variant = { fault: 'close-after', phases: ['starting'] };
+
 const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({ fault: { kind: 'cancel', contender: VICTIM, operation } });
 
 const CANCEL_AT_REQUESTS: readonly Variant[] = [
@@ -86,13 +99,15 @@ const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'close-after', next: 'close-before', rival: 'gone' },
   { fault: 'close-after', next: 'close-after' },
   { fault: 'late-reply', lasts: 'lease', next: 'close-before' },
+  { fault: 'close-before', phases: ['starting'] },
+  { fault: 'close-before', lasts: 'lease', phases: ['starting'] },
   { fault: 'NOSCRIPT', next: 'close-after' },
   { fault: 'close-before', lasts: 12_000, phases: ['waiting', 'holding'] },
 ];
 
 const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, profile: HuntProfile): boolean => {
-  if (sibling && !profile.hasSiblings) return false;
-  return (phases?.includes(request.phase) ?? true) && (!isServerError(fault) || canFail(request, fault, profile));
+  if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
+  return (phases?.includes(request.phase) ?? request.phase !== 'starting') && (!isServerError(fault) || canFail(request, fault, profile));
 };
 
 /** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
@@ -103,8 +118,12 @@ const nodeChoices = ({ fault, lasts }: Variant, { voters }: HuntProfile): readon
   return [...new Set(counts)].map((count) => ({ nodes: voters.slice(0, count) }));
 };
 
-const nameOf = ({ phase, request, heartbeat, shape, nodes, fault, lasts, rival, sibling, next }: Trial, repeat: number): string =>
+const nameOf = (
+  { phase, request, heartbeat, shape, nodes, fault, lasts, rival, sibling, next, victim, against, race, probe }: Trial,
+  repeat: number,
+): string =>
   [
+    victim,
     phase,
     heartbeat && 'heartbeat',
     shape ?? request,
@@ -113,6 +132,9 @@ const nameOf = ({ phase, request, heartbeat, shape, nodes, fault, lasts, rival, 
     sibling && 'sibling',
     rival,
     next,
+    race && 'race',
+    against,
+    probe,
     nodes && `on-${nodes.length}`,
     repeat > 0 && repeat + 1,
   ]
@@ -136,9 +158,12 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
   variants.flatMap((variant) =>
     lock.requests
       .filter((request) => fits(variant, request, profile))
-      .flatMap(({ phase, number, isHeartbeat, shape }) => {
+      .flatMap(({ phase, number, isHeartbeat, isBurst, shape, victim }) => {
         const { phases: _, ...fault } = variant;
-        const which = phase === 'working' ? { shape } : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
+        const which =
+          phase === 'working' || (phase === 'starting' && !isBurst)
+            ? { shape }
+            : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
         const isBrief = fault.lasts === undefined && String(fault.fault).startsWith('late');
         const needsLongLease = isBrief && phase === 'waiting' && lock.listens && profile.mayChangeTtl && can(profile.topology, 'redis');
         // An application sends the same request as a holder and as a waiter.
@@ -147,9 +172,12 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
             [{}, { rival: 'inside' } as const].map((role) => planned({ phase, ...which, ...nodes, ...fault, ...role })),
           );
         const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
-        return nodeChoices(variant, profile).flatMap((nodes) =>
+        // A writer meets a reader. If it loses its lock, it also meets the next writer.
+        const casts = victim === undefined ? [{}] : [{ victim }, ...(fault.lasts === 'lease' ? [{ victim, against: THIRD }] : [])];
+        const aims = nodeChoices(variant, profile).flatMap((nodes) => casts.map((cast) => ({ ...nodes, ...cast })));
+        return aims.flatMap((aim) =>
           Array.from({ length: repeats }, (_, repeat) =>
-            planned({ phase, ...which, ...nodes, ...fault }, needsLongLease ? { ttl: LISTENERS_TTL } : {}, repeat),
+            planned({ phase, ...which, ...aim, ...fault }, needsLongLease ? { ttl: LISTENERS_TTL } : {}, repeat),
           ),
         );
       }),
@@ -182,14 +210,73 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
   ...atEachRequest(CANCEL_AT_REQUESTS, lock, profile),
 ];
 
+/** A holder that does not renew must stay inside while another name is used. */
+const NAMES_TTL: Millis = 5_000;
+
+/** Each has its own run, so no earlier fault can be the cause. Work that is due once in each period changes hands only with its period. */
+const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: HuntProfile): PlannedTrial[] => {
+  if (ownWork !== undefined || contract?.oncePer) return [];
+  const alone = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
+    planned(trial, { isAlone: true, ...(mayChangeTtl && least > ttl && { ttl: least }) });
+  const ofHolder: Trial[] = [
+    { phase: 'holding', probe: 'takeover' },
+    { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
+  ];
+  const ofRenewal: Trial[] = [
+    ...ofHolder,
+    { phase: 'waiting', probe: 'health' },
+    { phase: 'waiting', probe: 'takeover' },
+    { phase: 'releasing', request: 1, fault: 'close-after', probe: 'takeover' },
+    ...(contract?.readWrite
+      ? [...ofHolder, { phase: 'holding', probe: 'health' } as const].map((trial) => ({ ...trial, victim: RIVAL }))
+      : []),
+  ];
+  return [
+    alone({ phase: 'holding', probe: 'health' }),
+    alone({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
+    ...(lock.renews && lock.expires ? ofRenewal.map((trial) => alone(trial)) : []),
+  ];
+};
+
+/** The servers are away for longer than a session, while one contender holds the lock and one waits. Only consensus keeps a lock through a kill. */
+const outages = (lock: LearnedLock, { ownWork, topology, tapTopology }: HuntProfile): PlannedTrial[] => {
+  const kinds = tapTopology !== topology || clientsOf(topology)?.sessions ? (['refuse', 'kill'] as const) : (['refuse'] as const);
+  if (ownWork !== undefined || !lock.renews) return [];
+  return kinds.map((kind) =>
+    planned({ phase: 'waiting', fault: { kind, nodes: 'all' }, lasts: longerThan(lock.ttl, 2) }, { isAlone: true }),
+  );
+};
+
+/** The lease outlasts two attempts that wait for replicas. */
+const unreplicated = ({ topology, ownWork, mayChangeTtl }: HuntProfile): PlannedTrial[] =>
+  can(topology, 'replication') && can(topology, 'redis') && ownWork === undefined
+    ? [
+        planned(
+          { phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' },
+          { isAlone: true, ...(mayChangeTtl && { ttl: LISTENERS_TTL }) },
+        ),
+      ]
+    : [];
+
+/** Of the requests that set up a connection, only the first gets a single fault. */
+const firstRequests = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
+  const requests = lock.requests.filter(({ phase }) => phase === 'starting').filter(({ isSetup }, index) => !isSetup || index === 0);
+  return atEachRequest([AT_START], { ...lock, requests }, profile);
+};
+
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return [
     ...longWait(16_000, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
+    ...probes(lock, profile),
+    ...(profile.waitsForReplicas ? unreplicated(profile) : []),
     ...(profile.ownWork === undefined ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     ...atEachRequest(SINGLE_FAULTS, lock, profile),
+    ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
+    ...firstRequests(lock, profile),
+    ...outages(lock, profile),
   ];
 };
 
@@ -204,21 +291,20 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
   const onServers = serverFaults(profile).flatMap((fault, index) =>
     phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
   );
-  const isReplicated = can(profile.topology, 'replication') && can(profile.topology, 'redis') && profile.ownWork === undefined;
-  const unreplicated = planned({ phase: 'acquiring', fault: { kind: 'cut-replication' }, lasts: 'timeouts' }, { isAlone: true });
   return [
     ...longWait(70_000, lock, profile),
     ...longWait(16_000, lock, profile, mildLatency(lock)),
     ...longHold(lock, profile),
-    ...(isReplicated ? [unreplicated] : []),
+    ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
     ...onServers,
     ...atEachRequest(FURTHER_FAULTS, lock, profile),
   ];
 };
 
 /** Roughly, with its aftermath. */
-export const timeOf = ({ trial: { lasts = 'moment' }, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
+export const timeOf = ({ trial: { lasts = 'moment', phase, probe }, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
   const lease = ttl ?? lock.ttl;
   const fault = typeof lasts === 'number' ? lasts : { moment: lease / 4, lease: 1.5 * lease, timeouts: 4_000 }[lasts];
-  return 1_000 + fault + (lock.renews ? Math.max(1_200, lease / 3) : 0);
+  const extra = probe ? (lock.renews ? longerThan(lease, 3) : 2_000) : phase === 'starting' ? lock.startTime / 2 : 0;
+  return 1_000 + fault + extra + (lock.renews ? Math.max(1_200, lease / 3) : 0);
 };

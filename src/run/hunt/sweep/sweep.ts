@@ -2,6 +2,7 @@
  * The sweep learns a lock's requests, and tries each with every fault. Trials share servers and processes for as long as their aftermath is clean.
  * A bug is confirmed on fresh ones, and reported once.
  */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Story } from '../../../model/scenario.ts';
@@ -17,7 +18,7 @@ import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
 import { type Admit, runBatches } from './run-batches.ts';
 import { TrialQueue } from './trial-queue.ts';
-import { hitsServers, learningTrials, phasesOn, storyOfTrials } from './trial-story.ts';
+import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
 export type SweepStage = 'single' | 'further';
 
@@ -42,6 +43,11 @@ const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
 const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
 const SELF_DRIVEN_TRIES = 6;
+
+const whyUnlearned = ({ failure, doubts }: RunResult, phasesLeft: number, signal: AbortSignal): string => {
+  if (signal.aborted) return "the time ran out while the sweep was learning the lock's requests";
+  return failure ?? doubts[0] ?? (phasesLeft > 0 ? 'the lock stopped working without a fault' : 'the tap saw no request of the lock');
+};
 
 export class Sweep {
   readonly #options: SweepOptions;
@@ -79,12 +85,13 @@ export class Sweep {
     const result = await this.#run(trials);
     if (!result) return undefined;
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
-    const lock = await learnFrom(join(result.folder, 'history.jsonl'), phasesOn(profile), profile.ttl);
+    const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
     for (const suspicion of suspicions) await this.#confirm(suspicion, result);
     runner.discard(result);
-    if (judged.length === trials.length && lock.requests.length > 0) return lock;
-    this.#setTally({ doubt: result.failure ?? result.doubts[0] ?? 'the tap saw no request of the lock' });
-    return undefined;
+    // A lock that fails in one phase is still swept in the others.
+    if (judged.length < trials.length || lock.requests.length === 0)
+      this.#setTally({ doubt: whyUnlearned(result, trials.length - judged.length, this.#options.signal) });
+    return lock.requests.length > 0 && !this.#options.signal.aborted ? lock : undefined;
   }
 
   async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
@@ -172,7 +179,7 @@ export class Sweep {
 
   #run(trials: readonly PlannedTrial[], more: { name?: string; onStep?: (step: string) => void } = {}): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
-    const topology = trials.some(hitsServers) ? profile.topology : profile.tapTopology;
+    const topology = topologyFor(trials, profile);
     this.#runs += 1;
     return runner.run({
       name: 'sweep',

@@ -1,38 +1,50 @@
 /** Turns trials into a story. They run one after the other on the same servers and processes. */
+
 import { mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
-import { can } from '../../../model/topology.ts';
-import { type LockPhase, VICTIM } from '../../../model/trial.ts';
+import { can, type TopologyKind } from '../../../model/topology.ts';
+import { castOf, type LockPhase, RIVAL, THIRD, VICTIM } from '../../../model/trial.ts';
+import { RELEASE_TRIAL } from '../../planning/kept-lock.ts';
 import type { HuntProfile } from '../profile.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 
 const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'mutual-exclusion:expired-grant', 'grant'] as const;
 
 /** The first shows whether the lock renews, which decides how long a rival can hold it in the others. */
-export const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
-  ownWork === undefined ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing'] : ['working'];
+const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
+  ownWork === undefined ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing', 'starting'] : ['working'];
 
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
   if (typeof fault !== 'object') return false;
-  const { hitsContender, cancels, delaysLinks } = effectsOf(fault.kind);
-  return !(hitsContender || cancels || delaysLinks);
+  const { hitsContender, cancels, delaysLinks, closesConnections } = effectsOf(fault.kind);
+  return !(hitsContender || cancels || delaysLinks || closesConnections);
 };
+
+/** Only a fault of some servers needs the others. */
+export const topologyFor = (trials: readonly PlannedTrial[], { topology, tapTopology }: HuntProfile): TopologyKind =>
+  trials.filter(hitsServers).some(({ trial: { fault } }) => typeof fault === 'object' && fault['nodes'] !== 'all') ? topology : tapTopology;
 
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
 export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
   const { topology, voters, queues, ownWork, isApplication } = profile;
   const ttl = trials[0]?.ttl ?? profile.ttl;
+  const roles = {
+    ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
+    ...(trials.some(({ trial }) => trial.probe === 'names') && { [THIRD]: { otherName: true as const } }),
+  };
   const cast = {
-    contenders: queues || isApplication ? 3 : 2,
-    ...(trials.some(({ trial }) => trial.sibling) && { roles: { [VICTIM]: { askers: 2 } } }),
+    contenders: queues || isApplication || trials.some(({ trial }) => castOf(trial).includes(THIRD)) ? 3 : 2,
+    ...(Object.keys(roles).length > 0 && { roles }),
   };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
   const warmUp: PlannedTrial = {
     name: 'warm-up',
     trial: { phase: ownWork === undefined ? (renews ? 'holding' : 'acquiring') : 'working' },
   };
-  const steps = [warmUp, ...trials].map(({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }));
+  const steps = (profile.keepsLock ? trials : [warmUp, ...trials]).map(
+    ({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }),
+  );
   return {
     ...(voters.length > 0 && { servers: { independent: voters.length } }),
     ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' } }),
@@ -55,6 +67,13 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
   };
 };
 
-/** Each step is named after its phase. */
-export const learningTrials = (profile: HuntProfile): PlannedTrial[] =>
-  phasesOn(profile).map((phase) => ({ name: phase, trial: { phase } }));
+/** Each phase of each role, without a fault. */
+export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
+  if (profile.keepsLock) return [RELEASE_TRIAL];
+  const phases = phasesOn(profile);
+  const ofWriter = profile.contract?.readWrite ? phases.filter((phase) => phase !== 'starting' && phase !== 'working') : [];
+  return [
+    ...phases.map((phase) => ({ name: phase, trial: { phase } })),
+    ...ofWriter.map((phase) => ({ name: `${RIVAL}-${phase}`, trial: { phase, victim: RIVAL } })),
+  ];
+};

@@ -100,11 +100,13 @@ export class Cast {
     return this.#watch.run.entries.open.some(({ owner }) => owner === processOf(name));
   }
 
-  /** Lets it ask for the lock. Once inside, it stays until `leave`. */
-  async ask(name: string, duration: 'once' | 'until-inside' = 'until-inside'): Promise<void> {
+  /** Lets it ask for the lock. Once inside, it stays until `leave`, or for `atMost`. */
+  async ask(name: string, duration: 'once' | 'until-inside' = 'until-inside', atMost?: Millis): Promise<void> {
     if (this.is(name, 'inside')) return;
-    await this.#contenders.gate(name, 'exit', 'closed');
     this.#openGates.set(name, duration);
+    await this.#contenders.gate(name, 'exit', 'closed', atMost);
+    // It may have entered meanwhile.
+    if (!this.#openGates.has(name)) return;
     await this.#contenders.gate(name, 'acquire', 'open');
   }
 

@@ -1,10 +1,11 @@
 /** The moves of the contenders in a trial: before the victim's phase, during the fault, and after it. */
+
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
-import { CLOCK_ERROR, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
-import { rivalOf, type Trial, VICTIM } from '../../../model/trial.ts';
-import { type Aftermath, SENT, type Setting } from './aftermath.ts';
+import { CLOCK_ERROR, leastRemaining, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
+import { rivalOf, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
+import { type Aftermath, SENT, type Setting, START_LIMIT } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
 /** Long enough for a rival's move, and shorter than usual timeouts. */
@@ -17,8 +18,6 @@ const REACTION: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 export const LAST_RENEWAL = 0.85;
 /** A waiter has sent each kind of its requests within this time, apart from heartbeats. */
 const FIRST_REQUESTS: Millis = 2_000;
-/** It joins the queue behind the victim. */
-const FOLLOWER = 'c3';
 
 export interface Moves {
   /** Brings all contenders to the moment before the phase. */
@@ -34,16 +33,16 @@ export interface Moves {
   aftermath(trial: Trial): Promise<void>;
 }
 
-interface Stage extends Setting {
+export interface TrialStage extends Setting {
   readonly cast: Cast;
   readonly aftermath: Aftermath;
 }
 
 /** For contenders that obey their gates. */
-export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): Moves => {
-  const isVictimDone = (): boolean => cast.is(VICTIM, 'inside', 'idle') && !cast.wantsLock(VICTIM);
-  /** How long a holder can stay, if it has just entered. */
-  const stay = (wanted: Millis): Millis => (aftermath.renews ? wanted : Math.min(wanted, ttl / 2));
+export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStage): Moves => {
+  let victim = VICTIM;
+  const isVictimDone = (): boolean => cast.is(victim, 'inside', 'idle') && !cast.wantsLock(victim);
+  const stay = (wanted: Millis): Millis => aftermath.stay(wanted);
 
   const rivalMoves = async (trial: Trial, limit: Millis): Promise<void> => {
     const hasEntered = await cast.take(rivalOf(trial), limit);
@@ -54,24 +53,40 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
 
   /** Lets a holder that has lost its lock renew it twice, and react. */
   const renewAgain = async (): Promise<void> => {
-    const hasLeft = (): boolean => !cast.is(VICTIM, 'inside');
+    const hasLeft = (): boolean => !cast.is(victim, 'inside');
     for (let round = 0; round < 2; round += 1) {
       await cast.until(hasLeft, 1.5 * SENT);
-      const requests = cast.count('requests', VICTIM);
-      if (!(await cast.until(() => hasLeft() || cast.count('requests', VICTIM) > requests, ttl))) return;
+      const requests = cast.count('requests', victim);
+      if (!(await cast.until(() => hasLeft() || cast.count('requests', victim) > requests, ttl))) return;
     }
     await cast.until(hasLeft, REACTION);
+  };
+
+  /** Under a fault of the servers, a second attempt meets what a failed one has left. */
+  const endCall = async ({ phase, fault }: Trial): Promise<void> => {
+    if (!(await cast.until(isVictimDone, TIMEOUTS)) || phase !== 'acquiring' || typeof fault !== 'object') return;
+    await cast.ask(victim, 'once');
+    await cast.until(isVictimDone, TIMEOUTS);
+  };
+
+  /** One request of the victim is held back, and it sends its next one. A lock may also wait for the first. */
+  const race = async (trial: Trial): Promise<void> => {
+    const requests = cast.count('requests', victim);
+    await cast.leave(victim);
+    if (trial.phase === 'holding') await cast.until(() => cast.is(victim, 'idle'), MOMENT);
+    else await cast.until(() => cast.count('requests', victim) > requests, leastRemaining(ttl) + SENT);
+    await rivalMoves(trial, MOMENT);
   };
 
   return {
     async prepare(trial) {
       const { phase } = trial;
-      await Promise.all(names.map((name) => cast.keep(name)));
-      await aftermath.drain();
-      await cast.until(() => names.every((name) => cast.is(name, 'idle')), aftermath.patience);
-      if (phase !== 'acquiring') await aftermath.take(phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : VICTIM);
+      victim = victimOf(trial);
+      await aftermath.reset();
+      if (phase !== 'acquiring' && phase !== 'starting')
+        await aftermath.take(phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : victim);
       if (phase !== 'waking') return;
-      await cast.ask(VICTIM);
+      await cast.ask(victim);
       await pause(stay(MOMENT), signal);
     },
 
@@ -79,14 +94,15 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
       const { phase, lasts, fault } = trial;
       const askedLength = fault === undefined && typeof lasts === 'number' ? lasts : undefined;
       if (phase === 'holding') {
-        const renewals = cast.count('renewals', VICTIM);
-        const hasShownAll = (): boolean => (fault ?? askedLength) === undefined && cast.count('renewals', VICTIM) > renewals;
-        await cast.until(() => !cast.is(VICTIM, 'inside') || hasShownAll(), askedLength ?? LAST_RENEWAL * ttl);
+        const renewals = cast.count('renewals', victim);
+        const hasShownAll = (): boolean => (fault ?? askedLength) === undefined && cast.count('renewals', victim) > renewals;
+        await cast.until(() => !cast.is(victim, 'inside') || hasShownAll(), askedLength ?? LAST_RENEWAL * ttl);
       } else if (phase === 'releasing') {
-        await cast.leave(VICTIM);
-        await cast.until(() => cast.is(VICTIM, 'idle'), aftermath.patience);
+        await cast.leave(victim);
+        await cast.until(() => cast.is(victim, 'idle'), aftermath.patience);
       } else {
-        await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(VICTIM, 'once'));
+        await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(victim, 'once'));
+        if (phase === 'starting') await cast.until(() => !cast.is(victim, 'busy'), START_LIMIT);
         const usualWait = stay(Math.min(LAST_RENEWAL * ttl, trial.heartbeat ? ttl : FIRST_REQUESTS));
         await cast.until(isVictimDone, phase === 'waiting' ? (askedLength ?? usualWait) : aftermath.patience);
       }
@@ -96,35 +112,37 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: Stage): M
 
     async duringFault(trial) {
       const { phase, lasts = 'moment', rival } = trial;
+      if (trial.race) return race(trial);
       if (lasts === 'moment') return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
       const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
       const holderStays = phase === 'waiting' && canStay && rival !== 'gone';
       if (!holderStays) await cast.leave(rivalOf(trial));
-      else if (names.includes(FOLLOWER)) await cast.ask(FOLLOWER);
-      if (lasts === 'timeouts') await cast.until(isVictimDone, TIMEOUTS);
+      else if (names.includes(THIRD)) await cast.ask(THIRD);
+      if (lasts === 'timeouts') await endCall(trial);
       else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
-      if (holderStays && lasts === 'lease') await cast.until(() => !cast.hasEntry(VICTIM), aftermath.expiry);
+      if (holderStays && lasts === 'lease') await cast.until(() => !cast.hasEntry(victim), aftermath.expiry);
       await rivalMoves(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
     },
 
     async afterFault(trial) {
       const { phase, lasts = 'moment' } = trial;
+      if (trial.race) await pause(SENT, signal);
       if (phase === 'holding' && lasts !== 'moment' && aftermath.renews) await renewAgain();
       // A waiter may have to connect again.
       else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
       else await cast.until(isVictimDone, stay(MOMENT));
-      if (!cast.is(VICTIM, 'inside')) return;
-      await cast.leave(VICTIM);
-      await cast.until(() => cast.is(VICTIM, 'idle'), stay(MOMENT));
+      if (!cast.is(victim, 'inside')) return;
+      await cast.leave(victim);
+      await cast.until(() => cast.is(victim, 'idle'), stay(MOMENT));
     },
 
-    victim: () => VICTIM,
-    aftermath: (trial) => aftermath.run(rivalOf(trial)),
+    victim: () => victim,
+    aftermath: (trial) => aftermath.run(trial),
   };
 };
 
 /** For programs that decide themselves when to take the lock. */
-export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: Stage): Moves => {
+export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: TrialStage): Moves => {
   const holds = async (count: number, limit: Millis, name?: string): Promise<boolean> => {
     const wanted = cast.count('enters', name) + count;
     return cast.until(() => cast.count('enters', name) >= wanted, limit);

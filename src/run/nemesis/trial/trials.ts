@@ -3,6 +3,7 @@
 import type { Begin, HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type FaultSpec, type Workload } from '../../../model/scenario.ts';
+import type { Clock } from '../../../model/time.ts';
 import type { TapControl } from '../../../model/trap.ts';
 import { type RequestFault, sweptTopics, type Trial, VICTIM } from '../../../model/trial.ts';
 import { aimAtRequests, isServerError, kindOfRequestFault, type SprungTrap } from '../../faults/at-request.ts';
@@ -15,7 +16,8 @@ import type { Watch } from '../watch.ts';
 import { Aftermath, SENT, StuckError } from './aftermath.ts';
 import { applicationMoves } from './application-moves.ts';
 import { Cast } from './cast.ts';
-import { directedMoves, MOMENT, type Moves, selfDrivenMoves } from './moves.ts';
+import { directedMoves, MOMENT, type Moves, selfDrivenMoves, type TrialStage } from './moves.ts';
+import { probe } from './probes.ts';
 import { Traps } from './traps.ts';
 
 export interface TrialsOptions {
@@ -27,6 +29,7 @@ export interface TrialsOptions {
   /** Keeps the holders of an application inside. */
   readonly detainer?: Detainer;
   readonly log: NemesisLog;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Resolves to whether the fault was proved. */
   readonly inject: (step: string, fault: AimableFault) => Promise<boolean>;
@@ -41,13 +44,16 @@ export class Trials {
   readonly #options: TrialsOptions;
   readonly #cast: Cast;
   readonly #moves: Moves;
+  readonly #stage: TrialStage;
 
   constructor(options: TrialsOptions) {
     const { begin, workload, contenders, watch, signal, detainer } = options;
-    const setting = { names: askerNames(workload), ttl: workload.ttl, signal };
+    const { companions = [], ttl } = workload;
+    const setting = { names: askerNames(workload).filter((name) => !companions.includes(name)), companions, ttl, signal };
     this.#options = options;
     this.#cast = new Cast(contenders, watch, signal);
     const stage = { ...setting, cast: this.#cast, aftermath: new Aftermath(this.#cast, begin, setting) };
+    this.#stage = stage;
     if (detainer && begin.witness === 'work') this.#moves = applicationMoves(this.#cast, detainer, begin, setting);
     else this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
   }
@@ -61,16 +67,16 @@ export class Trials {
   async run(step: string, trial: Trial): Promise<boolean> {
     const { log } = this.#options;
     try {
-      let outcome = await this.#try(step, trial);
+      let outcome = trial.probe && !trial.fault ? 'done' : await this.#try(step, trial);
       // A lock that was mended may send fewer requests. Then its last one takes the fault.
       for (let request = (trial.request ?? 1) - 1; outcome === 'absent' && request > 0 && !isServerError(trial.fault); request -= 1)
         outcome = await this.#try(step, { ...trial, request });
       if (outcome === 'unproved') return false;
-      if (outcome === 'absent') log.milestone(step, 'missed', `${VICTIM} sent no request that the fault fits while ${trial.phase}`);
-      else {
-        await this.#moves.aftermath(trial);
-        log.milestone(step, 'settled', 'the lock works again');
-      }
+      const untested =
+        outcome === 'absent'
+          ? `${this.#moves.victim()} sent no request that the fault fits while ${trial.phase}`
+          : await this.#conclude(step, trial);
+      log.milestone(step, untested === undefined ? 'settled' : 'missed', untested ?? 'the lock works again');
       return true;
     } catch (error) {
       if (!(error instanceof StuckError)) throw error;
@@ -79,13 +85,33 @@ export class Trials {
     }
   }
 
+  /** @returns why the trial has tested nothing, if so */
+  async #conclude(step: string, trial: Trial): Promise<string | undefined> {
+    if (!trial.probe) return void (await this.#moves.aftermath(trial));
+    const { log, clock, contenders, watch } = this.#options;
+    const kill = (contender: string) => this.#kill(step, contender);
+    return probe(trial, { ...this.#stage, clock, contenders, turns: watch.run.turns, kill, begin: (round) => log.round(step, round) });
+  }
+
+  /** @returns a function that starts the contender again. @throws StuckError */
+  async #kill(step: string, contender: string): Promise<() => Promise<unknown>> {
+    const { inject, heal, watch } = this.#options;
+    const name = `${step}-kill-${watch.run.faults.all.length + 1}`;
+    if (!(await inject(name, checkFault({ kind: 'kill-contender', contender })))) throw new StuckError(`${contender} could not be killed`);
+    return () => heal(name);
+  }
+
   async #try(step: string, trial: Trial): Promise<Outcome> {
     const { log } = this.#options;
     const { phase, fault, request, shape } = trial;
     using _ = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
+    const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
     await using traps = fault !== undefined && (request ?? shape) !== undefined ? await this.#setTraps(trial) : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
+    // The start may wait for the request that a trap holds back.
+    const started = restart?.();
+    await using __ = { [Symbol.asyncDispose]: async () => void (await started) };
     if (fault === undefined) {
       await this.#moves.play(trial);
       log.milestone(step, 'left-phase', `${this.#moves.victim()} was ${phase}`);
@@ -116,13 +142,13 @@ export class Trials {
 
   #setTraps(trial: Trial): Promise<Traps> {
     const { tap, begin } = this.#options;
-    return Traps.set(tap, this.#moves.victim(), trial, sweptTopics(begin));
+    return Traps.set(tap, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
   }
 
   /** Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its last request. */
   #hasReturned({ phase }: Trial): Promise<boolean> {
     const over = phase === 'releasing' || phase === 'holding' ? (['idle'] as const) : (['idle', 'inside'] as const);
-    return this.#cast.until(() => this.#cast.is(VICTIM, ...over), SENT / 2);
+    return this.#cast.until(() => this.#cast.is(this.#moves.victim(), ...over), SENT / 2);
   }
 
   async #tryNext(step: string, trial: Trial, fault: RequestFault, traps: Traps): Promise<void> {

@@ -5,7 +5,7 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
 import { duration } from '../../../model/phrases.ts';
 import { askerNames, faultsOf } from '../../../model/scenario.ts';
-import { SIBLING, VICTIM } from '../../../model/trial.ts';
+import { castOf, SIBLING, THIRD, VICTIM } from '../../../model/trial.ts';
 import type { Rule } from './rule.ts';
 
 export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
@@ -28,8 +28,14 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING))
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
+  const absent = trials.flatMap(castOf).find((name) => !askerNames(story.workload).includes(name));
+  if (absent !== undefined) return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
+  if (trials.map(castOf).some((cast) => new Set(cast).size < cast.length))
+    return { why: 'has a trial in which one contender has two parts', hint: 'Change its `victim` or its `against`.' };
+  if (trials.some(({ probe }) => probe === 'names') && !story.workload.roles?.[THIRD]?.otherName)
+    return { why: 'has a trial with two lock names', hint: `Give ${THIRD} a role with otherName: true.` };
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
-  if (trials.some(({ phase }) => (phase === 'working') === takesOrders))
+  if (trials.some(({ phase, probe }) => (phase === 'working') === takesOrders || (probe && !takesOrders)))
     return {
       why: takesOrders
         ? 'has a trial in the phase `working`, which is for programs with work of their own'

@@ -57,21 +57,23 @@ const WORK: readonly Need[] = [
 ];
 
 /** Without a fault, such a story tests whether the lock renews its lease at all. */
-const extendsInFault = (story: Story): boolean => isExtended(story) && faultsOfSteps(story).length > 0;
+export const extendsInFault = (story: Story): boolean => isExtended(story) && faultsOfSteps(story).length > 0;
 
 const withoutRenewal = (lock: LockProfile): string => {
   if (isService(lock)) return `needs a lock that renews its lease, and its holds are too short to show a renewal. ${USE_WORK_ADDRESS}`;
-  return lock.isObserved
-    ? 'needs a lock that renews its lease on request: a module with `extend`'
-    : 'needs a lock that renews its lease, and yours does not';
+  return 'needs a lock that renews its lease, and yours was not seen to';
 };
 
+const awaitsRenewal = ({ steps }: Story): boolean => steps.some(({ when }) => when.on === 'event' && when.f === 'extend');
+
+const outlastsLease = ({ hasLease, renewal }: LockProfile): boolean => !hasLease || renewal !== 'none';
+
 const LEASE: readonly Need[] = [
-  { isOf: extendsInFault, isMetBy: (lock) => !lock.hasLease || lock.renewal !== 'none', reason: withoutRenewal },
-  // Only a story that declares this need waits for the first renewal.
+  // A holder that takes orders can leave before its lease ends.
+  { isOf: extendsInFault, isMetBy: (lock) => outlastsLease(lock) || lock.steering === 'orders', reason: withoutRenewal },
   {
-    isOf: (story) => extendsInFault(story) && !declares('renewal')(story),
-    isMetBy: (lock) => lock.renewal !== 'unknown',
+    isOf: (story) => declares('renewal')(story) || awaitsRenewal(story),
+    isMetBy: (lock) => outlastsLease(lock) || lock.steering !== 'orders',
     reason: withoutRenewal,
   },
   // A story with an expectation for sessions also fits a lock without a lease.
@@ -86,7 +88,8 @@ const LEASE: readonly Need[] = [
     reason: 'waits for a key to expire, and this lock keeps its lease in the value of its key',
   },
   {
-    isOf: (story) => expectsOverrun(story) && !story.steps.some((step) => injects(step, 'stallsHolder')),
+    isOf: (story) =>
+      expectsOverrun(story) && !story.steps.some((step) => injects(step, 'stallsHolder') || injects(step, 'closesConnections')),
     isMetBy: () => false,
     reason: 'tests a holder that works for longer than its lease, not the lock',
   },

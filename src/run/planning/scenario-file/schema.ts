@@ -49,6 +49,7 @@ const role = z.strictObject({
   attempts: z.number().int().positive().optional().describe('The number of attempts that it makes before the recovery.'),
   extend: extend.optional(),
   shared: z.literal(true).optional().describe('It is a reader of a read-write lock.'),
+  otherName: z.literal(true).optional().describe('It takes a lock of another name.'),
   timer: millis.optional().describe('With a period: it attempts once in each, so many milliseconds after its start.'),
   connects: z.literal('late').optional().describe('Its lock connects only when a step lets it in.'),
   askers: z

@@ -1,12 +1,18 @@
 /** The form of a trial in a scenario file. */
+
 import { z } from 'zod';
-import { PHASES, REQUEST_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
+import { CONTENDER_NAME } from '../../../model/scenario.ts';
+import { PHASES, PROBES, REQUEST_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
 
 /** `fault`: the form of a fault of the catalogue. */
 export const trialForm = (fault: z.ZodType<object>) =>
   z
     .strictObject({
       phase: z.enum(PHASES).describe('What c1 is doing. working: the only phase of a program with work of its own.'),
+      victim: z.string().regex(CONTENDER_NAME).optional().describe('It takes the place of c1.'),
+      against: z.string().regex(CONTENDER_NAME).optional().describe('The rival. Default: c2, or c1 if that is not the victim.'),
+      probe: z.enum(PROBES).optional().describe("An experiment on the lock's behaviour, in place of the aftermath."),
+      race: z.literal(true).optional().describe('During the fault, a release overtakes a renewal, or a renewal overtakes a release.'),
       request: z.number().int().min(1).max(100).optional().describe('The fault comes at this request of the phase, from 1.'),
       heartbeat: z.literal(true).optional().describe("Heartbeats count, in place of the lock's requests."),
       shape: z.string().optional().describe('Only requests count whose lines in the history have this shape.'),

@@ -1,0 +1,87 @@
+/** A healthy holder keeps a lock that it renews. Once its release has returned, the lock is free and reports nothing more. */
+
+import type { Round } from '../../../history/rounds.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { HeldTurn } from '../../../history/turns.ts';
+import { span } from '../../../model/phrases.ts';
+import { nanos } from '../../../model/time.ts';
+import { BACKOFF, BUSY_DELAY, REACTION_TIME } from '../../../model/tolerances.ts';
+import { lossesIn } from '../losses.ts';
+import { type Accusation, askLine, changeLine, endLine, enterLine, exchangeLine } from '../proof.ts';
+import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
+
+const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
+  const losses = run.lock.renews && holds.length > 0 ? lossesIn(run) : [];
+  const [first, second] = holds.flatMap((turn) => {
+    const change = losses.find((loss) => loss.turn === turn)?.change;
+    const at = change?.at ?? (turn.exited?.how === 'lost' ? turn.exited.at : undefined);
+    return at === undefined ? [] : [{ turn, change, after: span(turn.entered.at, at) }];
+  });
+  if (!run.lock.renews || !first || !second) return undefined;
+  const { asker, key } = first.turn;
+  return {
+    name: 'continuity:needless-loss',
+    contenders: [asker],
+    key,
+    text: `${asker} ${first.change ? 'lost its lock' : 'reported a lost lock'} after ${first.after} of work, without a fault or a pause. Another hold ended in the same way after ${second.after}.`,
+    proof: [first, second].flatMap(({ turn, change }) => [
+      ...enterLine(turn),
+      ...(change ? [changeLine(change, 'the lock is lost')] : []),
+      ...endLine(turn),
+    ]),
+  };
+};
+
+/** A report that was under way during the release is no late one. */
+const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusation | undefined => {
+  const [first, second] = holds.flatMap((turn) => {
+    const { lateReport: report, process, exited, to } = turn;
+    return report && exited?.how === 'done' && report.at - to - pauses.withTap(process, to, report.at) > REACTION_TIME
+      ? [{ turn, report }]
+      : [];
+  });
+  if (!first || !second) return undefined;
+  const { asker, key, to } = first.turn;
+  return {
+    name: 'residue:late-report',
+    contenders: [asker],
+    key,
+    text: `${asker} reported \`${first.report.said}\` ${span(to, first.report.at)} after its release had returned. That happened twice, without a fault.`,
+    proof: [first, second].flatMap(({ turn, report: { at, line, said } }) => [
+      ...endLine(turn),
+      { at, line, actor: turn.asker, text: `reports \`${said}\`` },
+    ]),
+  };
+};
+
+/** The rival began to ask after the release, so no backoff or missed signal explains its wait. A lock may stay taken for a while on purpose. */
+const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
+  const [holder, next] = holdsIn(round, run);
+  const rival = holder && run.turns.all.find(({ from, process }) => from > holder.to && process !== holder.process);
+  if (holder?.exited?.how !== 'done' || !rival || run.faults.all.length > 0 || run.contract.leader || run.contract.oncePer)
+    return undefined;
+  const end = next?.entered.at ?? round.to;
+  const request = run.traffic.sentBy(rival.process, rival.from, end - BUSY_DELAY).findLast(isAttempt);
+  if (!request || end - holder.to - run.pauses.longest(rival.process, holder.to, end) < BACKOFF + nanos(run.begin.lockDelay ?? 0))
+    return undefined;
+  const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
+  return {
+    name: 'residue:still-held',
+    contenders: [holder.asker, rival.asker],
+    key: holder.key,
+    text: `${holder.asker} finished its release${release ? '' : ' without sending a request'}. ${rival.asker} asked afterwards, and stayed out for ${span(rival.from, end)} without any fault.`,
+    proof: [
+      ...enterLine(holder),
+      ...endLine(holder),
+      ...(release ? [exchangeLine(release)] : []),
+      ...askLine(rival).map((line) => ({ ...line, outcome: `waits for ${span(line.at, end)}` })),
+    ],
+  };
+};
+
+export function* stayHealthy(run: RunState): Generator<Accusation | undefined> {
+  const holds = run.rounds.of('health').flatMap((round) => calmHoldsIn(round, run));
+  yield needlessLoss(holds, run);
+  yield lateReport(holds, run);
+  for (const round of run.rounds.of('release')) yield stillHeld(round, run);
+}
