@@ -39,13 +39,14 @@ const before = { folder: process.cwd(), title: process.title, exitCode: process.
 
 beforeAll(async () => {
   await once(stranger.listen(0, '127.0.0.1'), 'listening');
-  for (const name of ['programs', 'parts', '.redlock-chaos', 'node_modules']) mkdirSync(place(name));
+  for (const name of ['programs', 'parts', 'reports', '.redlock-chaos', 'node_modules']) mkdirSync(place(name));
   for (const name of ['python', 'node', 'uvicorn']) writeFileSync(place('programs', name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
   symlinkSync(join(ROOT, 'node_modules', 'tsx'), place('node_modules', 'tsx')); // contenders run from source here
   cpSync(RECORDED, place('.redlock-chaos', 'failover'), { recursive: true });
   const run = { scenario: 'failover', lock: 'sentinel', shard: 1 };
   const report = reported({ runs: [result()], skipped: [], shard: { index: 1, total: 1, options: {}, runs: [run] } });
-  for (const name of ['yesterday.json', 'today.json', 'last-night.json', 'parts/1.json']) writeFileSync(place(name), renderJson(report));
+  for (const name of ['yesterday.json', 'today.json', 'last-night.json', 'parts/1.json', 'reports/part.json'])
+    writeFileSync(place(name), renderJson(report));
   writeFileSync(place('locks.jsonl'), examplesIn('docs/judge-your-logs.md', 'jsonl')[0] ?? '');
   // The logs that the page quotes, with lines for its other examples.
   const quoted = examplesIn('docs/judge-your-logs.md', '').join('\n');
