@@ -4,6 +4,7 @@ import aftermath from './aftermath.ts';
 import appendOnlyFile from './append-only-file.ts';
 import baseline from './baseline.ts';
 import clockJump from './clock-jump.ts';
+import clockSkew from './clock-skew.ts';
 import crashRestart from './crash-restart.ts';
 import crashWhileAcquiring from './crash-while-acquiring.ts';
 import cutOffHolder from './cut-off-holder.ts';
@@ -70,6 +71,7 @@ export const SCENARIOS: readonly Scenario[] = [
   waiterDies,
   pauseNode,
   clockJump,
+  clockSkew,
   lateAnswers,
   reachableQuorum,
   crashWhileAcquiring,

@@ -9,6 +9,7 @@
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <semaphore.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
@@ -104,6 +105,22 @@ time_t time(time_t *now) {
   clock_gettime(CLOCK_REALTIME, &precise);
   if (now) *now = precise.tv_sec;
   return precise.tv_sec;
+}
+
+/* glibc has it since 2.30, and musl lacks it. */
+extern int sem_clockwait(sem_t *, clockid_t, const struct timespec *) __attribute__((weak));
+
+/* The kernel compares a deadline with its own clock. Python before 3.11 waits in this way, and would wait longer by the whole step. */
+int sem_timedwait(sem_t *restrict semaphore, const struct timespec *restrict deadline) {
+  long long nanos = deadline->tv_nsec - knobs->clock % BILLION + BILLION;
+  struct timespec end = {deadline->tv_sec - knobs->clock / BILLION + nanos / BILLION - 1, nanos % BILLION}, now, pause = {0, 1000000};
+  if (sem_clockwait) return sem_clockwait(semaphore, CLOCK_REALTIME, &end);
+  while (sem_trywait(semaphore) != 0) {
+    syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
+    errno = ETIMEDOUT;
+    if (now.tv_sec > end.tv_sec || (now.tv_sec == end.tv_sec && now.tv_nsec >= end.tv_nsec) || nanosleep(&pause, NULL) != 0) return -1;
+  }
+  return 0;
 }
 
 int fdatasync(int file) {

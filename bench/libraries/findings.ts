@@ -9,6 +9,7 @@ export const SCENARIO_FOR: Readonly<Record<PrecautionName, string>> = {
   'no-renewal': 'long-work',
   'no-validity-check': 'pause-holder-before',
   'no-lost-signal': 'cut-off-holder',
+  'no-server-clock': 'clock-skew',
 };
 
 export interface ExaminedFind extends Find {

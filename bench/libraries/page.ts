@@ -12,6 +12,7 @@ const COLUMNS: Readonly<Record<PrecautionName, string>> = {
   'no-renewal': 'renews its lease',
   'no-validity-check': 'refuses a late grant',
   'no-lost-signal': 'signals a loss',
+  'no-server-clock': "uses the server's clock",
 };
 const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 

@@ -430,6 +430,11 @@ export const PRECAUTIONS = {
         ? `Count the ${timer} from when the last confirmed renewal was sent, and stop the work before it can end.`
         : 'Stop the work when the connection that holds the lock ends or stops answering.',
   },
+  'no-server-clock': {
+    title: "It ends leases by the clients' clocks, so it fails when they disagree",
+    advice: () =>
+      "Let the server's clock decide: send a duration, or compute and compare the times there. Otherwise keep all clocks in step.",
+  },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 
 export type PrecautionName = keyof typeof PRECAUTIONS;

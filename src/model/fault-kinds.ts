@@ -69,7 +69,7 @@ const EFFECTS = {
   'stop-contender': { hitsContender: true, stallsHolder: true },
   'kill-contender': { hitsContender: true, killsContender: true, stallsHolder: true },
   'block-loop': { hitsContender: true, needsOwnProcess: true, stallsHolder: true },
-  'step-contender-clock': { hitsContender: true, movesContenderClock: true, needsOwnProcess: true },
+  'step-contender-clock': { hitsContender: true, movesContenderClock: true },
   cancel: { cancels: true },
   'late-request': { atRequest: true, cutsLinks: true, stallsHolder: true },
   'late-reply': { atRequest: true, cutsLinks: true, stallsHolder: true },

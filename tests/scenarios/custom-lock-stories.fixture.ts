@@ -17,6 +17,7 @@ export const CUSTOM_LOCK_STORIES = {
     'holder-power-loss': 'holds',
     'pause-node': 'holds',
     'delayed-release': 'holds',
+    'clock-skew': 'holds',
     // kubernetes.e2e.test.ts
     'node-crash-majority': ELSEWHERE,
     'crash-restart': ELSEWHERE,
@@ -32,6 +33,7 @@ export const CUSTOM_LOCK_STORIES = {
     'holder-power-loss': 'holds',
     'pause-node': 'violated',
     'refused-holder': 'violated',
+    'clock-skew': 'holds',
     // any-server.e2e.test.ts
     baseline: ELSEWHERE,
     'long-work': ELSEWHERE,

@@ -9,6 +9,7 @@ export const SCENARIO_NAMES = [
   'clock-jump-backward',
   'clock-jump-majority',
   'clock-jump-minority',
+  'clock-skew',
   'crash-restart',
   'crash-restart-aof',
   'crash-restart-delayed',

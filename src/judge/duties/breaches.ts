@@ -1,7 +1,9 @@
 /** Judges the six duties of a lock, and adds each broken one to the check that it is named after. */
 
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import { BREACHES } from '../../model/failures.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { stayHealthy } from './behaviour/healthy-holder.ts';
 import { keepNamesApart } from './behaviour/other-name.ts';
@@ -16,6 +18,10 @@ import { type Accusation, findingOf } from './proof.ts';
 import { stallsIn } from './stalls.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
+
+/** A contender whose clock was stepped may take any lease for expired, or write one that is. */
+const hasWrongClock = ({ contenders: [accused = ''], to = NEVER }: Finding, { faults }: RunState): boolean =>
+  faults.disturbing(accused, 'process', 0, to).some(({ kind }) => effectsOf(kind).movesContenderClock);
 
 type Duty = Iterable<Accusation | undefined>;
 
@@ -49,7 +55,7 @@ const findingsOf = (duties: readonly Duty[], run: RunState): Finding[] => {
   for (const duty of duties)
     for (const accusation of duty)
       if (accusation && !findings.has(accusation.name)) findings.set(accusation.name, findingOf(accusation, run));
-  return [...findings.values()].toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
+  return [...findings.values()].filter((finding) => !hasWrongClock(finding, run)).toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 };
 
 export const withBreaches = <C extends CheckResult>(check: C, breaches: readonly Finding[]): C => {

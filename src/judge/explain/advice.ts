@@ -3,6 +3,7 @@
 import { PRECAUTIONS, type PrecautionName, VIOLATIONS, violationNamed } from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
+import { skewBehind } from '../cause/clock-skew.ts';
 import type { Facts } from '../cause/facts.ts';
 import { precautionBehind } from '../cause/precaution.ts';
 import { provesBug } from '../cause/proved-bug.ts';
@@ -60,6 +61,7 @@ export const remedyOf = (judged: Judged, overlap: DiagnosedOverlap | undefined, 
 const adviceOn = ({ mistakes = [], checks }: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
   const mistake = leadingMistake(mistakes);
   if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
+  if (skewBehind(checks, facts).length > 0) return { precaution: 'no-server-clock', advice: precautionAdvice('no-server-clock', facts) };
   const explained = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
   if (explained && reconnectionIn(explained.cause)) return { advice: NO_RECONNECTION };
   const precaution = mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);

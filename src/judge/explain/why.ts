@@ -2,9 +2,11 @@
 
 import { hasOneHolder } from '../../model/contract.ts';
 import type { CheckName } from '../../model/failures.ts';
+import { list } from '../../model/phrases.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { breachBehind } from '../cause/breach.ts';
 import type { DiagnosedOverlap } from '../cause/cause.ts';
+import { skewBehind } from '../cause/clock-skew.ts';
 import { isLoss } from '../checkers/hold-findings.ts';
 import type { Judgement } from '../verdict/judge.ts';
 import { describeLostLock } from './key-loss.ts';
@@ -34,12 +36,27 @@ const breachesOf = (checks: readonly CheckResult[]): Finding[] =>
     .flatMap(({ findings }) => findings.filter(({ counts, breach }) => counts && breach))
     .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 
+const describeSkew = (
+  { overlap: { inside, entering } }: DiagnosedOverlap,
+  checks: readonly CheckResult[],
+  { facts }: Narrator,
+): string[] | undefined => {
+  const skewed = skewBehind(checks, facts).flatMap(({ targets }) => targets);
+  if (skewed.length === 0) return undefined;
+  return [
+    `The lock worked until the test stepped the wall clock of ${list(skewed)}.`,
+    `Then ${entering.contender} entered while ${inside.contender} was inside.`,
+  ];
+};
+
 export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, narrator: Narrator): Explanation => {
   const { checks, unexpected } = judged;
   const breaches = breachesOf(checks);
   const behind = breachBehind(overlap, breaches);
   const byBreach = behind && describeBreachedOverlap(overlap, behind, narrator);
-  const account = judged.causeUnknown ? describeUnexplainedOverlap(overlap, narrator) : byBreach;
+  const account = judged.causeUnknown
+    ? describeUnexplainedOverlap(overlap, narrator)
+    : (byBreach ?? describeSkew(overlap, checks, narrator));
   const others = breaches.filter((breach) => breach !== behind).map(({ text }) => text);
   // A broken duty is the cause of whatever else went wrong.
   const worse = behind ? [] : others.length > 0 ? others : worseThan(overlap, judged);

@@ -114,7 +114,9 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
       ),
   ),
   precaution: z.exactOptional(
-    nameOf<PrecautionName>('if the lock failed without a bug, what it lacks: no-renewal, no-validity-check or no-lost-signal'),
+    nameOf<PrecautionName>(
+      'if the lock failed without a bug, what it lacks: no-renewal, no-validity-check, no-lost-signal or no-server-clock',
+    ),
   ),
   causeUnknown: z.exactOptional(z.literal(true).describe('the lock failed, and the history proves no bug, missing precaution or limit')),
   advice: z.exactOptional(z.string().describe('what to change, if the cause is known and is no breach')),

@@ -79,6 +79,9 @@ const isUnproved = (run: ScoredRun): boolean => run.failureClass === undefined &
 /** A lock that grants nothing has not survived, even if no lock could do better. */
 const provesSurvival = (run: ScoredRun): boolean => hasPassed(run) && run.result.verdict !== 'unavailable' && !askedIn(run)?.mild;
 
+/** No other scenario gives the contenders another clock, so a lock has not survived that question without it. */
+const isIndispensable = ({ scenario }: SkippedRun): boolean => scenario === 'clock-skew';
+
 const labelOf = ({ result, word }: ScoredRun, failureClass: FailureClass): string =>
   `${LABELS[failureClass]}${testStatusOf(result) !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
 
@@ -182,7 +185,7 @@ export const answersOf = ({
     const failure = failureIn(evidence.runs);
     if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
     const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
-    if (!evidence.runs.some(provesSurvival) || evidence.runs.some(isSuspect))
+    if (!evidence.runs.some(provesSurvival) || evidence.runs.some(isSuspect) || evidence.skipped.some(isIndispensable))
       return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
   });

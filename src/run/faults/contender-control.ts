@@ -42,4 +42,6 @@ export interface ContenderControl {
   wall(contender: string): Promise<Millis>;
   /** Sets how far its wall clock is ahead of the host's. Only in a run that was planned with `contenderClocks`. */
   setClock(contender: string, by: Millis): void;
+  /** @throws UsageError if its program would not follow that clock */
+  checkClock(contender: string): Promise<void>;
 }

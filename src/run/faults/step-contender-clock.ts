@@ -6,9 +6,9 @@ import { proveLead } from './clock-lead.ts';
 import { aimAtContenders, isStopped, mustRun } from './contender-fault.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { clockStep, inSeconds } from './step-clock.ts';
-import { contenderSelector } from './target.ts';
+import { contenderSelector, findContenders } from './target.ts';
 
-const parameters = z.strictObject({ kind: z.literal('step-contender-clock'), contender: contenderSelector(), by: clockStep });
+const parameters = z.strictObject({ kind: z.literal('step-contender-clock'), contender: contenderSelector('its rivals'), by: clockStep });
 
 export const stepContenderClock = defineFault({
   kind: 'step-contender-clock',
@@ -17,6 +17,7 @@ export const stepContenderClock = defineFault({
   needs: () => ({ contenderClocks: true }),
   async aim({ contender, by }, context) {
     const { contenders, clock, activeEffects } = context;
+    await Promise.all(findContenders(context, contender).map((name) => contenders.checkClock(name)));
     return aimAtContenders(context, contender, `step the clock (${inSeconds(by)}) of`, (name) => {
       mustRun(context, name);
       const own = `clock of ${name}`;

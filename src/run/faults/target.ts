@@ -141,10 +141,11 @@ export const findNodes = async (context: FaultContext, wanted: NodeSelector): Pr
   return [...new Set(found)];
 };
 
-/** Finds contenders by name, `the holder` or `all`, without duplicates. @throws InfrastructureError for one that is not alive now */
+/** Finds contenders by name, `the holder`, `its rivals` or `all`, without duplicates. @throws InfrastructureError for one that is not alive now */
 export const findContenders = ({ contenders, holder }: FaultContext, wanted: NodeSelector): string[] => {
   const find = (word: string): readonly string[] => {
     if (word === 'all') return contenders.alive;
+    if (word === 'its rivals') return contenders.alive.filter((name) => !find('the holder').includes(name));
     const name = word === 'the holder' ? holder : word;
     if (name === undefined) throw new InfrastructureError('no contender has triggered a step yet, so nobody is "the holder"');
     if (contenders.alive.includes(name)) return [name];

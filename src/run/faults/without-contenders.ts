@@ -25,6 +25,7 @@ const NO_CONTENDERS: ContenderControl = {
   block: nobody,
   wall: nobody,
   setClock: nobody,
+  checkClock: nobody,
 };
 
 /** `seed`: for targets that are drawn, such as `a replica`. */

@@ -80,6 +80,7 @@ class Channel implements ContenderControl {
   block = notHere;
   wall = notHere;
   setClock = notHere;
+  checkClock = notHere;
 }
 
 export class Play implements AsyncDisposable {

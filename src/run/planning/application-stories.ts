@@ -207,6 +207,21 @@ const clockJump: ForApplication = (application, topology) => {
   return onServers(application, jump, { expect, unhealed: true });
 };
 
+/** A scheduler stands still after its clock has gone back, so the story ends with the clocks ahead. */
+const clockSkew: ForApplication = (application) => {
+  if (application.period !== undefined) return 'would move a copy into another period';
+  const stay = safeStayOf(application);
+  const inject = { kind: 'step-contender-clock', contender: 'its rivals', by: Math.max(60_000, 2 * (application.lease ?? 0)) } as const;
+  const steps: Step[] = [
+    { ...onHolder(application, 'inside', stay), let: [] },
+    { name: 'ahead', when: { on: 'previous', plus: Math.round(stay / 3) }, inject },
+    watch(Math.round((2 * stay) / 3)),
+    linger,
+  ];
+  const base = story(application, { steps, expect: holds("the servers end a lease, and no copy's clock does"), unhealed: true });
+  return cannotStay(application, USEFUL_HOLD) ?? { ...base, recovery: { ...base.recovery, grants: 0 } };
+};
+
 /** By the name of their scenario. */
 export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   baseline,
@@ -221,4 +236,5 @@ export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   failover,
   'each-in-turn': eachInTurn,
   'clock-jump': clockJump,
+  'clock-skew': clockSkew,
 };

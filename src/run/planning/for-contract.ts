@@ -123,7 +123,8 @@ const PERIODS_SEEN = 4;
 
 /**
  * Each timer fires a little later than the one before, and all within the first part of the period. A failover takes longer than that. So in its story
- * the last timer fires in the middle of the period, and asks the new primary for work that the old one has granted.
+ * the last timer fires in the middle of the period, and asks the new primary for work that the old one has granted. If a story
+ * names no contender, the first two timers fire together, as cron's do.
  */
 const withTimers = (story: Story, period: Period): Story => {
   const { length } = period;
@@ -134,7 +135,8 @@ const withTimers = (story: Story, period: Period): Story => {
     step.when.on === 'event' && step.when.held ? { ...step, when: { on: 'event', type: 'enter' } } : step,
   );
   const late = losesLockInFailover(story) ? names.length - 1 : undefined;
-  const timed = withRoles(anyKey, names, (index) => ({ timer: index === late ? lateTimerOf(period) : index * skew }));
+  const twins = Number(names.length > 2 && !namesContenders(story));
+  const timed = withRoles(anyKey, names, (index) => ({ timer: index === late ? lateTimerOf(period) : Math.max(0, index - twins) * skew }));
   if (length > LONGEST_AWAITED_PERIOD) return { ...timed, recovery: { ...story.recovery, grants: 1 } };
   return withTimeForHolds(timed, length, Math.min(PERIODS_SEEN, story.recovery.grants));
 };

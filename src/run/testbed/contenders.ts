@@ -1,6 +1,5 @@
 /** The contenders of a run: starts, gates and stops them, and records their deaths. */
 
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Assignment } from '../../locks/contender/protocol.ts';
@@ -13,10 +12,9 @@ import { askersOf } from '../../model/scenario.ts';
 import { SERVICE_START_LIMIT } from '../../model/service.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { connectionsOfGroups } from '../../servers/runtime/connections.ts';
-import { createControls, setProcessControl } from '../../servers/runtime/preload.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
-import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import type { ContenderControl, GateState } from '../faults/contender-control.ts';
+import { ContenderClocks } from './contender-clocks.ts';
 import { ContenderProcess } from './contender-process.ts';
 import type { TestbedPool } from './testbed-pool.ts';
 
@@ -59,8 +57,7 @@ export interface ContendersOptions {
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
   readonly #members: ContenderProcess[] = [];
-  /** Folder of the process controls, if there are any. */
-  readonly #processControls: string | undefined;
+  readonly #clocks: ContenderClocks | undefined;
   #assignmentOf: AssignmentOf | undefined;
   /** Known once the contenders have their assignments. */
   #workload: Pick<Assignment['workload'], 'roles'> = {};
@@ -76,7 +73,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   constructor(options: ContendersOptions) {
     this.#options = options;
-    if (options.clockSteps) this.#processControls = makeTempFolder(options.project);
+    if (options.clockSteps) this.#clocks = new ContenderClocks(options.project);
   }
 
   /** Starts the process. It connects when it gets its assignment. */
@@ -92,7 +89,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       project,
       log: join(logs, `${name}.log`),
       environment,
-      controls: this.#controlsOf(name),
+      controls: this.#clocks?.fileOf(name),
       pool,
       onWrite: wrote,
       onProgramEnd: (wasAcquiring) => this.#acceptProgramEnd(name, incarnation, wasAcquiring),
@@ -116,17 +113,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return true;
   }
 
-  #controlFile(name: string): string {
-    return join(this.#processControls ?? '', `${name}.knobs`);
-  }
-
-  /** A restarted contender gets the same file, and so keeps its stepped clock. */
-  #controlsOf(name: string): string | undefined {
-    if (!this.#options.clockSteps) return undefined;
-    createControls(this.#controlFile(name));
-    return this.#controlFile(name);
-  }
-
   /** Sends the assignments, and resolves when all contenders have connected. @throws InfrastructureError naming a contender that has not */
   async assign(assignmentOf: AssignmentOf, signal: AbortSignal): Promise<void> {
     this.#assignmentOf = assignmentOf;
@@ -139,7 +125,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
-      member.tell(assignment);
+      member.tell(this.#clocks?.assign(assignment) ?? assignment);
       await within(LONGEST_TURN, what, member.ready, signal).catch(() => {});
     }
     const { source } = assignment.customLock ?? {};
@@ -295,7 +281,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   setClock(name: string, by: Millis): void {
-    setProcessControl(this.#controlFile(name), 'clock', by);
+    this.#clocks?.set(name, by);
+  }
+
+  async checkClock(name: string): Promise<void> {
+    const group = this.#living(name)?.pid;
+    if (group !== undefined) await this.#clocks?.checkProgram(name, group);
   }
 
   /** Stops new attempts. Resolves when all contenders have finished, or after `limit`; pending attempts go on. */
@@ -334,6 +325,6 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#members.map((member) => member.kill()));
-    if (this.#processControls !== undefined) rmSync(this.#processControls, { recursive: true, force: true });
+    this.#clocks?.[Symbol.dispose]();
   }
 }

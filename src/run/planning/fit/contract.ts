@@ -5,7 +5,7 @@ import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { faultsOf } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isAboutVotes } from '../../faults/target.ts';
-import { losesLockInFailover, namesContenders, nodesNamedIn, waitsFor } from '../story-steps.ts';
+import { hasFault, losesLockInFailover, namesContenders, nodesNamedIn, waitsFor } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
 
 /** Each permit takes a process. */
@@ -26,6 +26,7 @@ export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isRep
     return { ...objection('needs several periods'), hint: 'Test the same code with a period of seconds: --once-per 2s.' };
   if (oncePer && oncePer.length < SHORTEST_FAILOVER_PERIOD && losesLockInFailover(story))
     return { ...objection('needs a period that outlasts a failover'), hint: 'Test the same code with a longer period: --once-per 15s.' };
+  if (oncePer && hasFault(story, 'movesContenderClock')) return objection('would move a contender into another period');
   if (workload.fenced) return objection('checks the fencing tokens of one holder after another');
   if (steps.some(({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined))
     return objection("watches the key of the lock's only holder");
