@@ -8,9 +8,10 @@ import { NOTHING_TRIED } from '../../run/hunt/tally.ts';
 import type { PreparedRuns } from '../run/prepare-runs.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { type TrialOptions, trialTask } from '../run/run-trial.ts';
-import type { Jobs, RunFlags } from '../run-flags.ts';
+import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import type { TestRecord } from './test-record.ts';
+import { whyNoSweep } from './why-no-sweep.ts';
 
 interface TestSettings {
   readonly lock: LockDefinition;
@@ -20,11 +21,6 @@ interface TestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
 }
-
-const whyNoSweep = ({ customLock }: LockDefinition, { nodes }: RunFlags): string | undefined => {
-  if (nodes) return 'it needs servers of its own, and --own-redis names yours';
-  return customLock?.traits.sharesLinks && 'it cuts the links of one contender, and with {announce} all contenders share them';
-};
 
 /** @throws the first error, once both parts have cleaned up */
 export const makeTestRuns = async (
@@ -36,7 +32,7 @@ export const makeTestRuns = async (
   const failure = new AbortController();
   const signal = AbortSignal.any([settings.signal, scheduler.signal, failure.signal]);
   const execution = { compose, deployment, environment: flags.env ?? {}, pool };
-  using batch = new BatchProgress(progress, record.outcomeOf);
+  using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
   const sweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);

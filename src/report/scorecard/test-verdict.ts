@@ -39,7 +39,7 @@ interface TestResults {
 }
 
 const EXIT_ORDER = [EXIT.infrastructure, EXIT.violated, EXIT.unavailable, EXIT.inconclusive];
-const MORE_TIME = 'Give it more time with --for, or more machines with --shard.';
+const MORE_TIME = 'Use a shorter lease, more time (--for), or more machines (--shard).';
 
 const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
   runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated') ? EXIT.violated : EXIT.unavailable;

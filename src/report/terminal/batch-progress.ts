@@ -33,6 +33,7 @@ const NAMES_SHOWN = 3;
 export class BatchProgress implements Disposable {
   readonly #progress: Progress;
   readonly #outcomeOf: typeof verdictOf;
+  readonly #knowsTimeLeft: boolean;
   readonly #entries = new Set<Entry>();
   #overall: Disposable | undefined;
   #finished = 0;
@@ -41,7 +42,9 @@ export class BatchProgress implements Disposable {
   #unanswered = 0;
   #skipped = 0;
 
-  constructor(progress: Progress, outcomeOf = verdictOf) {
+  /** `knowsTimeLeft`: the command has no other work than these runs. */
+  constructor(progress: Progress, { outcomeOf = verdictOf, knowsTimeLeft = true } = {}) {
+    this.#knowsTimeLeft = knowsTimeLeft;
     this.#outcomeOf = outcomeOf;
     this.#progress = progress;
   }
@@ -97,7 +100,7 @@ export class BatchProgress implements Disposable {
   }
 
   #timeLeft(): string[] {
-    const left = timeLeft([...this.#entries], this.#now());
+    const left = this.#knowsTimeLeft && timeLeft([...this.#entries], this.#now());
     return left ? [`about ${roughly(left)} left`] : [];
   }
 

@@ -26,7 +26,8 @@ const victimsOf = (fault: FaultSpan): readonly string[] => [...ownersOfLinks(fau
 const meets = (fault: FaultSpan, hold: Hold): boolean => {
   const victims = victimsOf(fault);
   const acts = hold.endAt > fault.injectAt && hold.enterAt < (effectsOf(fault.kind).delaysLinks ? fault.healAt : fault.provedAt);
-  return acts && (victims.length === 0 || victims.includes(copyOf(hold)));
+  // A rival's clock threatens the lock of any holder.
+  return acts && (victims.length === 0 || effectsOf(fault.kind).movesContenderClock === true || victims.includes(copyOf(hold)));
 };
 
 /** The first hold of another copy that followed each hold on its key. */
