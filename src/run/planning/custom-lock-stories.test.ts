@@ -30,11 +30,6 @@ const plan = (name: string, customLock: CustomLock) => {
 describe('an unfit scenario is refused with its reason', () => {
   it.each([
     ['event-loop-block', program({}, 'independent'), /^event-loop-block .*(`extend`|block-loop|late)/],
-    [
-      'client-clock-jump',
-      program({}, 'independent'),
-      /^client-clock-jump has the fault step-contender-clock, which would hit the contender/,
-    ],
     ['late-extend', module(), /^late-extend needs a lock that renews its lease/],
     ['cut-off-holder', program({ jobDuration: 2_000 }), /^cut-off-holder needs a lock that renews its lease/],
     ['ignore-validity', module(), /^ignore-validity tests a holder that works for longer than its lease, not the lock/],
