@@ -52,6 +52,7 @@ export const makeTestRuns = async (
       lockOptions: flags.lockOption,
       stages: ['single'],
       ignored: [],
+      proved: record.bugs,
       tally: NOTHING_TRIED,
       onProgress: ({ begun, trials }) => line.doing(`fault ${begun} of ${trials}`),
       onTally: (tally) => record.setSweep(tally),

@@ -28,7 +28,8 @@ export class TestRecord {
   readonly #finished = new Set<Cell>();
   /** By their folders: one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
-  readonly #announced = new Set<string>();
+  /** The names of the bugs so far. */
+  readonly bugs = new Set<string>();
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor({ require: required = [], ignore: ignored = [] }: TestFlags, context: Pick<CommandContext, 'record' | 'clock' | 'say'>) {
@@ -94,8 +95,8 @@ export class TestRecord {
     const { clock, say } = this.#context;
     const { failureClass, mistakes } = scoredRun(result, 0);
     for (const { name, title } of failureClass === 'bug' ? mistakes : []) {
-      if (this.#announced.has(title)) continue;
-      this.#announced.add(title);
+      if (this.bugs.has(name)) continue;
+      this.bugs.add(name);
       say(`Bug after ${duration(millis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);
     }

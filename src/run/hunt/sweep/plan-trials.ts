@@ -239,8 +239,8 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
 };
 
 /** The servers are away for longer than a session, while one contender holds the lock and one waits. Only consensus keeps a lock through a kill. */
-const outages = (lock: LearnedLock, { ownWork, topology, tapTopology }: HuntProfile): PlannedTrial[] => {
-  const kinds = tapTopology !== topology || clientsOf(topology)?.sessions ? (['refuse', 'kill'] as const) : (['refuse'] as const);
+const outages = (lock: LearnedLock, { ownWork, topology }: HuntProfile): PlannedTrial[] => {
+  const kinds = can(topology, 'consensus') || clientsOf(topology)?.sessions ? (['refuse', 'kill'] as const) : (['refuse'] as const);
   if (ownWork !== undefined || !lock.renews) return [];
   return kinds.map((kind) =>
     planned({ phase: 'waiting', fault: { kind, nodes: 'all' }, lasts: longerThan(lock.ttl, 2) }, { isAlone: true }),

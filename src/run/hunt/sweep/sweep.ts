@@ -32,6 +32,8 @@ export interface SweepProgress {
 export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly stages: readonly SweepStage[];
   readonly admit: Admit;
+  /** The names of bugs that other runs of the command have proved so far. */
+  readonly proved?: ReadonlySet<string>;
   readonly clock: Clock;
   readonly onProgress: (progress: SweepProgress) => void;
   readonly onFind: (find: Find) => Promise<void>;
@@ -65,33 +67,36 @@ export class Sweep {
 
   async run(): Promise<void> {
     const { profile, stages, signal, shard: { index, total } = WHOLE } = this.#options;
-    const lock = await this.#learn();
+    let { lock, phasesLeft } = await this.#learn();
+    // Unless a bug explains it, a busy machine may have spoiled that run.
+    if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) ({ lock, phasesLeft } = await this.#learn());
     if (!lock) return;
     this.#renews = lock.renews;
     // Each machine learns for itself, so a trial belongs to a part by its name alone.
     const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
     const plans = stages.map((stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const);
     this.#update({ requests: lock.requests.length });
+    // A phase whose requests are not known counts as a fault that is left.
     for (const [stage, trials] of plans)
-      this.#updateStage(stage, () => ({ trials: trials.length, tried: trials.filter((trial) => this.#isDone(trial)).length }));
+      this.#updateStage(stage, () => ({ trials: trials.length + phasesLeft, tried: trials.filter((trial) => this.#isDone(trial)).length }));
     for (const [stage, trials] of plans) if (!signal.aborted) await this.#sweep(stage, trials, lock);
   }
 
-  async #learn(): Promise<LearnedLock | undefined> {
+  async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
     const { profile, doing, runner, admit } = this.#options;
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
     const result = await this.#run(trials);
-    if (!result) return undefined;
+    if (!result) return { phasesLeft: trials.length };
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
     const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
     for (const suspicion of suspicions) await this.#confirm(suspicion, result);
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
-    if (judged.length < trials.length || lock.requests.length === 0)
-      this.#setTally({ doubt: whyUnlearned(result, trials.length - judged.length, this.#options.signal) });
-    return lock.requests.length > 0 && !this.#options.signal.aborted ? lock : undefined;
+    const phasesLeft = trials.length - judged.length;
+    if (phasesLeft > 0 || lock.requests.length === 0) this.#setTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
+    return { ...(lock.requests.length > 0 && !this.#options.signal.aborted && { lock }), phasesLeft };
   }
 
   async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
@@ -134,8 +139,8 @@ export class Sweep {
 
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
   async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
-    const { signal, seed, onFind, runner, profile, ignored } = this.#options;
-    if (isAmong(cause, new Set(ignored)) || isReported(cause, this.#known)) return true;
+    const { signal, seed, onFind, runner, profile, ignored, proved = [] } = this.#options;
+    if (isAmong(cause, new Set(ignored)) || isReported(cause, new Set([...this.#known, ...proved]))) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
     const tries = profile.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;

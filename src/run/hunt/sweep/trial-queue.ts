@@ -21,6 +21,7 @@ export class TrialQueue {
   readonly #unbegun: Map<string, PlannedTrial>;
   readonly #failures = new Map<PlannedTrial, number>();
   #batches = 0;
+  #wasAlone = true;
 
   constructor(trials: readonly PlannedTrial[], options: QueueOptions) {
     this.#options = options;
@@ -32,10 +33,12 @@ export class TrialQueue {
     return this.#waiting.length === 0;
   }
 
-  /** The next trials that can share a run. Empty if none is left. */
+  /** The next trials that can share a run. Empty if none is left. Long trials must begin early, and short ones find more, so they take turns. */
   take(): PlannedTrial[] {
-    const [first, ...rest] = this.#waiting;
+    const first = this.#waiting.find(({ isAlone = false }) => isAlone !== this.#wasAlone) ?? this.#waiting[0];
     if (!first) return [];
+    this.#wasAlone = first.isAlone === true;
+    const rest = this.#waiting.filter((trial) => trial !== first);
     const batch = [first];
     const batchTime = first.isAlone ? 0 : this.#nextBatchTime();
     for (const trial of rest) {

@@ -64,7 +64,8 @@ const withoutRenewal = (lock: LockProfile): string => {
   return 'needs a lock that renews its lease, and yours was not seen to';
 };
 
-const awaitsRenewal = ({ steps }: Story): boolean => steps.some(({ when }) => when.on === 'event' && when.f === 'extend');
+const awaitsRenewal = ({ steps }: Story): boolean =>
+  steps.some(({ when, atLatest }) => when.on === 'event' && when.f === 'extend' && atLatest === undefined);
 
 const outlastsLease = ({ hasLease, renewal }: LockProfile): boolean => !hasLease || renewal !== 'none';
 
