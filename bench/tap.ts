@@ -1,6 +1,7 @@
 /**
  * What the tap costs. Build first, and run `./bin/check` once: it prepares redis-py.
  * - `npx tsx bench/tap.ts grants [seconds]`: grants a second of two redis-py loops through the tap, and of the same loops on their links alone.
+ * - `npx tsx bench/tap.ts postgresql [seconds]`: the same for two node-postgres loops, with a lease row and with an advisory lock.
  * - `npx tsx bench/tap.ts scorecard [rounds]`: the scorecard of `init python` on one Redis, now and at the last commit without the tap.
  * - `npx tsx bench/tap.ts memory [seconds]`: the command's memory and the history's size, during one long run of a busy lock.
  * - `npx tsx bench/tap.ts growth [factor]`: the tap's processor time for a large value, a long reply and a busy cache, and for that many times as much.
@@ -14,7 +15,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ownLocks } from '../src/cli/own-locks.fixture.ts';
 import { newOrigin } from '../src/model/time.ts';
-import type { LockServers } from '../src/model/topology.ts';
+import type { TopologyKind } from '../src/model/topology.ts';
 import { openTestRuntime } from '../src/servers/cluster.fixture.ts';
 import { encodeCommand } from '../src/servers/kinds/redis/tap/resp-reader.ts';
 import { openTap } from '../src/servers/open-tap.ts';
@@ -46,37 +47,87 @@ const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-bench-'));
 const megabytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MB`;
 const median = (numbers: readonly number[]): number => numbers.toSorted((one, other) => one - other)[numbers.length >> 1] ?? 0;
 
-const grantsPerSecond = async (servers: readonly LockServers[], seconds: number, hold: number): Promise<number> => {
-  const env = { ...process.env, PYTHONPATH: join(ownLocks(), 'python', 'lib') };
-  const loops = servers.map(({ nodes: [node] }) =>
-    promisify(execFile)('python3', ['-c', LOOP, ...[node?.address.host, node?.address.port, seconds, hold].map(String)], { env }),
-  );
+const SQL_LOOP = `
+import { setTimeout as sleep } from 'node:timers/promises';
+import pg from 'pg';
+const [take, release, host, port, seconds, hold] = process.argv.slice(1);
+const db = new pg.Client({ host, port, user: 'postgres' });
+await db.connect();
+await db.query('select pg_advisory_xact_lock(0); create table if not exists leases (name text primary key, owner int, expires timestamptz)');
+let grants = 0;
+for (const end = Date.now() + 1000 * seconds; Date.now() < end; grants += 1) {
+  while ((await db.query(take)).rowCount === 0) await sleep(1);
+  if (hold > 0) await sleep(Number(hold));
+  await db.query(release);
+}
+await db.end();
+process.stdout.write(String(grants));
+`;
+
+const SQL_LOCKS = {
+  'row of leases (orders) expires': [
+    "insert into leases values ('orders', pg_backend_pid(), now() + '5 s') on conflict do nothing",
+    "delete from leases where name = 'orders' and owner = pg_backend_pid()",
+  ],
+  'advisory lock 7': ['select where pg_try_advisory_lock(7)', 'select pg_advisory_unlock(7)'],
+};
+
+interface Loop {
+  readonly on: TopologyKind;
+  readonly key: string;
+  readonly command: readonly [string, ...string[]];
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+/** From source, the tap runs in this thread, which has nothing else to do. Each measurement has new servers, so none has an earlier tap's trigger. */
+const grantsPerSecond = async (
+  { on, key, command: [program, ...words], env }: Loop,
+  isTapped: boolean,
+  seconds: number,
+  hold: number,
+): Promise<number> => {
+  const plan = planCluster(readComposeFile(composePath()), { topologies: [on], apart: [], outages: false });
+  await using runtime = await openTestRuntime('local');
+  await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
+  const options = { history: join(folder, 'history.jsonl'), origin: newOrigin(), contenders: CONTENDERS, keys: { exact: [key] } };
+  await using tap = isTapped ? await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: console.error }) : undefined;
+  const loops = CONTENDERS.map((name) => {
+    const links = cluster.serversFor(name);
+    const { host, port } = (tap?.tapped(name, links) ?? links).nodes[0]?.address ?? {};
+    return promisify(execFile)(program, [...words, ...[host, port, seconds, hold].map(String)], {
+      cwd: ROOT,
+      env: { ...process.env, ...env },
+    });
+  });
   return (await Promise.all(loops)).reduce((sum, { stdout }) => sum + Number(stdout), 0) / seconds;
 };
 
-/** From source, the tap runs in this thread, which has nothing else to do. */
-const grants = async (seconds = 10): Promise<void> => {
-  const plan = planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [], outages: false });
-  await using runtime = await openTestRuntime('local');
-  await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
-  const links = CONTENDERS.map((name) => cluster.serversFor(name));
-  const throughTap = async (hold: number): Promise<number> => {
-    const options = { history: join(folder, 'history.jsonl'), origin: newOrigin(), contenders: CONTENDERS, keys: { exact: ['orders'] } };
-    await using tap = await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: console.error });
-    const tapped = CONTENDERS.map((name) => tap.tapped(name, cluster.serversFor(name)));
-    return await grantsPerSecond(tapped, seconds, hold);
-  };
+const compareGrants = async (loop: Loop, seconds: number): Promise<void> => {
   for (const hold of HOLDS) {
     const [bare, tapped]: [number[], number[]] = [[], []];
     for (let round = 0; round < ROUNDS; round += 1) {
-      bare.push(await grantsPerSecond(links, seconds, hold));
-      tapped.push(await throughTap(hold));
+      bare.push(await grantsPerSecond(loop, false, seconds, hold));
+      tapped.push(await grantsPerSecond(loop, true, seconds, hold));
     }
     const ratio = (median(tapped) / median(bare)).toFixed(2);
     console.log(
-      `holds of ${hold} ms: ${median(tapped).toFixed(1)} grants a second with the tap, ${median(bare).toFixed(1)} without (${ratio})`,
+      `${loop.key}, holds of ${hold} ms: ${median(tapped).toFixed(1)} grants a second with the tap, ${median(bare).toFixed(1)} without (${ratio})`,
     );
   }
+};
+
+const grants = (seconds = 10): Promise<void> =>
+  compareGrants(
+    { on: 'single', key: 'orders', command: ['python3', '-c', LOOP], env: { PYTHONPATH: join(ownLocks(), 'python', 'lib') } },
+    seconds,
+  );
+
+const postgresql = async (seconds = 10): Promise<void> => {
+  for (const [key, statements] of Object.entries(SQL_LOCKS))
+    await compareGrants(
+      { on: 'postgresql-single', key, command: [process.execPath, '--input-type=module', '--eval', SQL_LOOP, ...statements] },
+      seconds,
+    );
 };
 
 const LIST = 'local ids = {} for id = 1, ARGV[1] do ids[id] = tostring(id) end return ids';
@@ -155,10 +206,10 @@ stories:
 };
 
 const [name = '', amount] = process.argv.slice(2);
-const measure = new Map(Object.entries({ grants, scorecard, memory, growth })).get(name);
+const measure = new Map(Object.entries({ grants, postgresql, scorecard, memory, growth })).get(name);
 try {
   if (measure) await measure(amount === undefined ? undefined : Number(amount));
-  else console.error('usage: npx tsx bench/tap.ts grants|scorecard|memory|growth [amount]');
+  else console.error('usage: npx tsx bench/tap.ts grants|postgresql|scorecard|memory|growth [amount]');
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -24,15 +24,16 @@ export interface TappedPostgres {
 
 interface Setting {
   readonly on?: TopologyKind;
+  readonly compose?: string;
   readonly key: string;
   readonly tables: string;
 }
 
 export const withTappedPostgres = async (
-  { on = 'postgresql-single', key, tables }: Setting,
+  { on = 'postgresql-single', compose = composePath(), key, tables }: Setting,
   use: (postgres: TappedPostgres) => Promise<void>,
 ): Promise<void> => {
-  const plan = planCluster(readComposeFile(composePath()), { topologies: [on], apart: [] });
+  const plan = planCluster(readComposeFile(compose), { topologies: [on], apart: [] });
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   using _ = { [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
   const history = join(folder, 'history.jsonl');
