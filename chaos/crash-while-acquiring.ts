@@ -24,6 +24,14 @@ const story: Story = {
   expect: holds('the key has its TTL from the start'),
 };
 
+/** A transaction needs several replies before its row is there, so they are only delayed. */
+const onPostgresql: Story = {
+  ...story,
+  steps: story.steps.map((step) =>
+    step.name === 'hold' ? { ...step, inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 150 } } : step,
+  ),
+};
+
 export default defineScenario({
   name: 'crash-while-acquiring',
   sentence: 'A contender is killed just after its key has been set.',
@@ -36,7 +44,7 @@ export default defineScenario({
   stories: {
     single: story,
     independent: story,
-    'postgresql-single': story,
+    'postgresql-single': onPostgresql,
     // After a third of its session timeout without an answer, the client would change the connection, and send nothing more.
     'zookeeper-single': {
       ...story,

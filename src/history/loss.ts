@@ -2,8 +2,10 @@
  * Decides whether a holder lost its key, and when. No other file does. The end of each watched entry, and each snapshot, gives a view of the servers.
  * The key is lost in the first view in which the deciding servers lack it.
  */
+
 import { effectsOf } from '../model/fault-kinds.ts';
 import { processOf } from '../model/life.ts';
+import { lockNameOf } from '../model/postgres-lock.ts';
 import type { Nanos } from '../model/time.ts';
 import { CLOCK_ERROR, nearlyAll } from '../model/tolerances.ts';
 import { type Entry, expiryOf, lastWrite, STORE, storedEndOf, storesOf } from './entries.ts';
@@ -44,9 +46,24 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
   )) {
     const promoted = promotionSince(hold, view.at, run);
     const without = lacking(servers, promoted, view.line, run);
-    if (without) return { ...view, without, promoted: promoted !== undefined };
+    if (without && !outlivedServerClock(hold, view, run)) return { ...view, without, promoted: promoted !== undefined };
   }
   return undefined;
+};
+
+/** The end in a row is read by the server's clock, and the lock may go by its clients' clocks. Then a step of the former frees it for no rival. */
+const outlivedServerClock = (
+  hold: Hold,
+  { at, how }: Pick<Loss, 'at' | 'how'>,
+  { begin, faults, turns, traffic, entries }: RunState,
+): boolean => {
+  if (how === 'removed' || lockNameOf(hold.key)?.form !== 'lease-row') return false;
+  const { process, from, exited } = turns.of(hold);
+  if (!faults.disturbing(process, 'servers', from, at).some(({ kind }) => effectsOf(kind).movesNodeClock)) return false;
+  const until = exited?.at ?? entries.end;
+  const ofRivals = begin.contenders.flatMap((rival) => (rival === process ? [] : traffic.lockRequestsOf(rival, hold.enterAt, until)));
+  const isTaken = ofRivals.some(({ changes }) => changes.some((change) => change.at < until));
+  return entries.wereWatched && !isTaken && ofRivals.some(({ reply }) => reply && !reply.error);
 };
 
 const promotionSince = ({ grant, enterAt }: Hold, until: Nanos, { servers }: RunState): string | undefined => {

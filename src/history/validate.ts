@@ -65,6 +65,7 @@ const begin = z.object({
   ttl: z.number().positive().optional(),
   session: z.number().positive().optional(),
   lockDelay: z.number().nonnegative().optional(),
+  notFound: z.literal(true).optional(),
   unseen: z.literal(true).optional(),
   renewed: z.literal(true).optional(),
   fenced: z.literal(true).optional(),

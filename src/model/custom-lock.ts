@@ -1,7 +1,9 @@
 /** A custom lock: its source, and the traits that a preflight finds out. */
+
 import { type Application, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { JobLock } from './job-lock.ts';
+import { lockNameOf } from './postgres-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
 import type { Millis } from './time.ts';
 import { can, type Endpoint, type NodeRole, type TopologyKind } from './topology.ts';
@@ -48,6 +50,8 @@ export interface ReportedTraits {
 export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
   readonly key: string;
+  /** The test can read its servers, and has not found the lock there. */
+  readonly unseen?: true;
   /** Further keys of a lock with several holders, such as that of its writer. */
   readonly otherKeys?: readonly string[];
   /** A rival stayed blocked after its release, so no other question can be asked. */
@@ -102,6 +106,9 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly service?: ServiceTraits;
 }
 
+/** Whether the servers show who has the lock. A preflight has no traits yet. */
+export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean => can(on, 'protocol') && !traits?.unseen;
+
 /** Whether its lock ends by itself after some time. */
 export const hasLease = ({ ownTtl }: LockTraits): boolean => ownTtl !== null;
 
@@ -114,7 +121,7 @@ export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
 
 /** A key that never expires, and belongs to no session, may have a lease in its value, also in a form that the preflight cannot read. */
 export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
-  traits.leaseInValue === true || (can(on, 'redis') && !hasLease(traits) && !traits.renews);
+  traits.leaseInValue === true || ((can(on, 'redis') || lockNameOf(traits.key)?.form === 'record') && !hasLease(traits) && !traits.renews);
 
 /** Undefined unless it is judged by its work alone. */
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {

@@ -53,6 +53,8 @@ export interface Begin {
    * holder was killed or stopped; absent if it stayed.
    */
   readonly unseen?: true;
+  /** The preflight could read the servers, and did not find the lock there. */
+  readonly notFound?: true;
   /** Holders renew the lock or its session by themselves. */
   readonly renewed?: true;
   /** The resource checked fencing tokens, so that a lost update counts even if two holds overlapped. */

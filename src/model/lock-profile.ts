@@ -2,7 +2,7 @@
  * What a custom lock is known to do, and how the test can steer it. The preflight stores what it saw as traits. This is the one place that draws
  * conclusions from them, so it does not matter to a story whether a server showed a fact or an experiment measured it.
  */
-import { type CustomLock, fixedLease, hasLease, type LockTraits } from './custom-lock.ts';
+import { type CustomLock, fixedLease, hasLease, isOnRecord, type LockTraits } from './custom-lock.ts';
 import { type Witness, witnessOf } from './service.ts';
 import type { Millis } from './time.ts';
 import { ARRANGEMENTS, can } from './topology.ts';
@@ -93,8 +93,8 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
     // Without replicas, WAIT protects nothing.
     waitsUntilDurable: traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication')),
     staysWhenFree: traits.staysWhenFree === true,
-    isObserved: can(on, 'protocol'),
-    hasKnownKey: steering === 'orders' || (steering === 'gates' && service?.locks !== undefined),
+    isObserved: isOnRecord(on, traits),
+    hasKnownKey: (steering === 'orders' && !traits.unseen) || (steering === 'gates' && service?.locks !== undefined),
     isGrantedByLeader: grants === 'one' && needs === 'majority',
     failsFast: can(on, 'redis'),
     canHandOver: can(on, 'handover'),

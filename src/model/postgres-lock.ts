@@ -11,6 +11,8 @@ export type LockName =
   | { readonly form: 'locked-row' | 'record'; readonly table: string; readonly id: string }
   | { readonly form: 'lease-row'; readonly table: string; readonly id: string; readonly column: string };
 
+export const belongsToSession = ({ form }: LockName): boolean => form === 'advisory' || form === 'locked-row';
+
 export const keyOf = (name: LockName): string => {
   if (name.form === 'advisory') return `advisory lock ${name.id}`;
   return `${name.form === 'record' ? 'record in' : 'row of'} ${name.table} (${name.id})${name.form === 'lease-row' ? ` ${name.column}` : ''}`;

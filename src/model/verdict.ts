@@ -117,6 +117,8 @@ export interface RunResult {
   readonly asked?: Asked;
   /** Of a service: what showed its holds. */
   readonly witness?: Witness;
+  /** The lock was not found on its servers, so only its behaviour was judged. */
+  readonly lockNotFound?: true;
   readonly verdict: Verdict;
   /** In words: `holds`, `violated: mutual-exclusion:split-brain`, … */
   readonly expected: string;

@@ -1,10 +1,12 @@
 /** What several duties allow for: late lines, pauses, and requests that a fault held back. */
+
 import { storesOf } from '../../history/entries.ts';
 import { type FaultSpan, linksOf } from '../../history/fault-spans.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
+import { belongsToSession, lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 
@@ -14,6 +16,13 @@ export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
   if (at > entries.end) return false;
   const isLater = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
   return storesOf(entries.all.filter(({ created, ended }) => isLater(created) || isLater(ended))).size >= entries.stores.length;
+};
+
+/** The watch of PostgreSQL looks for the lock of a connection after each statement. It misses one whose connection ended before that look. */
+export const mayHideGrant = ({ by, connection, at, reply }: Exchange, key: string, { traffic }: RunState): boolean => {
+  const lock = lockNameOf(key);
+  if (!lock || !belongsToSession(lock) || !reply || reply.error || reply.refused) return false;
+  return traffic.connectionsOf(by, at, reply.at + RECORDING_LAG).some((one) => one.connection === connection && one.state === 'closed');
 };
 
 /** The earliest time at which a request can have reached its server. */

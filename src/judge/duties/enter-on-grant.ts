@@ -2,7 +2,7 @@
 
 import type { Entry } from '../../history/entries.ts';
 import { lastWrite, STORE, storesOf } from '../../history/entries.ts';
-import { arrangementOf } from '../../history/quorum.ts';
+import { arrangementOf, isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
@@ -12,7 +12,7 @@ import { blockersOf, hasOneHolder } from '../../model/contract.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
-import { earliestArrival, isRecordedUntil, isWatched } from './allowances.ts';
+import { earliestArrival, isRecordedUntil, isWatched, mayHideGrant } from './allowances.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
 import { patienceOf } from './stalls.ts';
 
@@ -53,13 +53,15 @@ const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => 
   const granting = storesOf(own.filter((entry) => wasFirst(entry, turn, run)));
   if (granting.size >= quorum) return undefined;
   const exchanges = run.traffic.lockRequestsOf(process, from, entered.at);
+  if (exchanges.slice(-1).some((last) => mayHideGrant(last, key, run))) return undefined;
   const hasAnswered = (store: string): boolean => store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
   const unwatched = stores.filter((store) => run.entries.watchedSince(store, entered.at + RECORDING_LAG) > from);
   const mayHaveGranted = unwatched.filter((store) => !granting.has(store) && hasAnswered(store));
   if (granting.size + mayHaveGranted.length >= quorum || unwatched.length === stores.length || !isRecordedUntil(entered.at, run))
     return undefined;
 
-  const lastAnswer = exchanges.findLast(({ reply }) => reply) ?? exchanges.at(-1);
+  const lastAnswer =
+    exchanges.findLast(({ reply, shape }) => reply && (reply.error || !/^(?:COMMIT|ROLLBACK)$/.test(shape))) ?? exchanges.at(-1);
   const lines = [...askLine(turn), ...(lastAnswer ? [exchangeLine(lastAnswer)] : []), ...enterLine(turn)];
   const accused = { contenders: [asker], key } as const;
   if (granting.size > 0)
@@ -177,7 +179,12 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
   };
 };
 
+/** The preflight infers which row or number is the lock on PostgreSQL. Some grant of the run must confirm that. */
+const isKeyConfirmed = ({ begin, entries, turns }: RunState): boolean =>
+  !isPostgres(begin) || entries.all.some((entry) => turns.ofOwner(entry, entry.created.earliestAt).some(wasHeld));
+
 export function* enterOnlyOnGrant(run: RunState): Generator<Accusation | undefined> {
+  if (!isKeyConfirmed(run)) return;
   const hasReplicas = arrangementOf(run.begin.topology)?.abilities.includes('replication');
   for (const turn of run.turns.held.filter(({ asked, key }) => asked && isWatched(key, run))) {
     yield hasOneHolder(run.contract) ? (withoutGrant(turn, run) ?? onSiblingsGrant(turn, run)) : withoutShare(turn, run);

@@ -14,6 +14,7 @@ const forRow = (table: string, end = 'expires'): Advice => {
   return {
     acquire: `Check and take the row in one statement, and enter only if it changed a row: ${take}. An upsert needs that condition after DO UPDATE.`,
     'grant:no-grant': `Enter only if a statement has changed this lock's row, and is committed. An error is a refusal. The condition must name the lock: ${take}.`,
+    'release:other-name': `Name the lock in the condition of every statement, so that no other row can match: ${take}.`,
     'release:foreign-delete': `Name the owner in the DELETE or UPDATE that frees the row of ${table}: … WHERE name = $1 AND owner = $2. ${owner}`,
     'release:foreign-overwrite': `Name the owner in each UPDATE of a holder: ${renew}. ${owner}`,
     'release:foreign-renewal': `Name the owner in the heartbeat: ${renew}. ${owner}`,

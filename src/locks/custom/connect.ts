@@ -2,7 +2,7 @@
 
 import { dirname, join } from 'node:path';
 import { hasOneHolder, MUTEX } from '../../model/contract.ts';
-import { type CustomLockAssignment, hasLease, leaseToRequest } from '../../model/custom-lock.ts';
+import { type CustomLockAssignment, hasLease, isOnRecord, leaseToRequest } from '../../model/custom-lock.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
@@ -11,7 +11,7 @@ import { askersOf, type Workload } from '../../model/scenario.ts';
 import { serviceOutputOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { nanos } from '../../model/time.ts';
-import { ARRANGEMENTS, can, type LockServers, type TopologyKind } from '../../model/topology.ts';
+import { ARRANGEMENTS, type LockServers, type TopologyKind } from '../../model/topology.ts';
 import type { ClientAddresses, ClientSupport } from '../../servers/kind.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -86,7 +86,7 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
   const clients = clientsFor(on);
   const addresses = await clients.addresses(contender.servers, open);
   // On an unknown protocol, only the programs report who holds the lock.
-  const isSeen = can(on, 'protocol');
+  const isSeen = isOnRecord(on, traits);
   const shown = isSeen ? servers : [];
   const links = new Map(contender.servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]));
   const linkedServers = shown.flatMap((server) => {

@@ -98,6 +98,7 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   witness: z.exactOptional(
     nameOf<Witness>('what showed the holds of a service: log, or requests, which show only the key and not the work'),
   ),
+  lockNotFound: z.exactOptional(z.literal(true).describe('the lock was not found on its servers, so only its behaviour was judged')),
   verdict,
   expected: z.string().describe('holds, unavailable, any, or violated with the checks that must find it'),
   asExpected: z.boolean(),

@@ -11,13 +11,16 @@ export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 
 /** For display, where `titleOf` names a test. */
 export const shortTitleOf = (run: Parameters<typeof titleOf>[0]): string => titleOf({ ...run, lock: shortLockName(run.lock) });
 
-/** Empty unless the test could not see the work of these runs. */
-export const witnessInWords = (runs: readonly RunResult[]): string[] =>
-  runs.some(({ witness }) => witness === 'requests')
-    ? [
-        'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it request $WORK_URL/KEY, or name its log messages with --enter and --exit.',
-      ]
-    : [];
+const ONLY_KEY =
+  'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it request $WORK_URL/KEY, or name its log messages with --enter and --exit.';
+const ONLY_BEHAVIOUR =
+  'Only the behaviour was judged, not the statements: no advisory lock and no single row showed the holder. Outside a transaction, FOR UPDATE and pg_advisory_xact_lock hold nothing.';
+
+/** Empty unless the test could not see the work of these runs, or their lock. */
+export const witnessInWords = (runs: readonly RunResult[]): string[] => [
+  ...(runs.some(({ witness }) => witness === 'requests') ? [ONLY_KEY] : []),
+  ...(runs.some(({ lockNotFound }) => lockNotFound) ? [ONLY_BEHAVIOUR] : []),
+];
 
 const TITLES_SHOWN = 10;
 

@@ -2,13 +2,13 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { hasOneHolder } from '../../model/contract.ts';
-import { hasHiddenLease } from '../../model/custom-lock.ts';
+import { hasHiddenLease, isOnRecord } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import { askerNames, hasTrials, isLongWork } from '../../model/scenario.ts';
 import { witnessOf } from '../../model/service.ts';
 import type { Clock, Origin } from '../../model/time.ts';
-import { ARRANGEMENTS, can } from '../../model/topology.ts';
+import { ARRANGEMENTS } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
@@ -37,7 +37,7 @@ export const beginLineOf = (
   const expires = application ? typeof traits?.ownTtl === 'number' : lock.lease && !traits?.leaseInValue;
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
-  const isUnseen = application !== undefined || !can(topology, 'protocol') || (!hasOneHolder(contract) && takesOrders);
+  const isUnseen = application !== undefined || !isOnRecord(topology, traits) || (!hasOneHolder(contract) && takesOrders);
   const isUnkept = !story.steps.some(({ detain }) => detain) && !(traits?.service?.callsWork && hasTrials(story));
   // The judge looks for the lock of each key that the work names, unless the test keeps the holders of an application inside.
   const hasLockPerKey = traits?.jobLock !== undefined || (traits?.service !== undefined && (!application || isUnkept));
@@ -58,6 +58,7 @@ export const beginLineOf = (
     ...(contract && { contract }),
     ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),
+    ...(traits?.unseen && { notFound: true }),
     ...(isUnseen && { unseen: true }),
     ...((traits ? traits.renews : hasSessions) && { renewed: true }),
     ...(fenced && { fenced: true }),

@@ -23,6 +23,7 @@ export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
     ...(judged.begin?.witness && { witness: judged.begin.witness }),
+    ...(judged.begin?.notFound && { lockNotFound: true as const }),
     verdict: judged.verdict,
     expected: judged.expected,
     asExpected: judged.asExpected,

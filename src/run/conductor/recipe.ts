@@ -70,6 +70,7 @@ const manners = z.object({
   key: z.string(),
   otherKeys: texts.optional(),
   keepsLock: flag,
+  unseen: flag,
   ownTtl: z.number().positive().nullable().optional(),
   leaseInValue: z.literal(true).optional(),
   askedTtl: z.number().positive().optional(),

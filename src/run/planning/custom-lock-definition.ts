@@ -1,11 +1,11 @@
 /** Describes a custom lock in the same form as the built-in ones. */
 
 import { relative } from 'node:path';
-import { type CustomLock, hasLease, type Source } from '../../model/custom-lock.ts';
+import { type CustomLock, hasLease, isOnRecord, type Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
-import { can, TOPOLOGY_KINDS } from '../../model/topology.ts';
+import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 
 /** The command, or the path of the module relative to the working directory. */
@@ -24,7 +24,7 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
     ...(traits.fenced && { fenced: true }),
     ...(clientsOf(on)?.leaseStep === 1_000 && { wholeSeconds: true }),
     options: {},
-    keys: (resource) => (steeringOf(traits) === 'orders' && can(on, 'protocol') ? [traits.confined ? resource : traits.key] : []),
+    keys: (resource) => (steeringOf(traits) === 'orders' && isOnRecord(on, traits) ? [traits.confined ? resource : traits.key] : []),
     customLock,
     async connect() {
       throw new UsageError('a custom lock is connected by its contenders');

@@ -1,4 +1,4 @@
-/** Finds the traits of a lock on servers whose protocol is not known. Only its reports and the experiments show them. */
+/** Finds the traits of a lock that no server shows, as on servers whose protocol is not known. Only its reports and the experiments show them. */
 
 import { MUTEX } from '../../model/contract.ts';
 import type { CustomLock, LockTraits, Source } from '../../model/custom-lock.ts';
@@ -8,6 +8,7 @@ import { processOf } from '../../model/life.ts';
 import { duration } from '../../model/phrases.ts';
 import { faultsOf, type Workload } from '../../model/scenario.ts';
 import { type Millis, millis } from '../../model/time.ts';
+import type { TopologyKind } from '../../model/topology.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
@@ -56,14 +57,25 @@ const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: strin
 
 export const measureOpaqueLock = async (source: Source, options: PreflightOptions): Promise<CustomLock> => {
   const measure = async (): Promise<{ customLock: CustomLock }> => {
-    const { traits, linkUse } = await findTraits(source, options);
+    const { traits, linkUse } = await findTraits(source, 'other', options);
     await checkUnusedLinks(source, linkUse, options);
     return { customLock: { source, on: 'other', traits } };
   };
   return (await orAsService(source, 'other', options, measure)).customLock;
 };
 
-const findTraits = async (source: Source, options: PreflightOptions): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
+/** For a lock on known servers that the preflight could not find there. */
+export const measureUnseenLock = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
+  options.say(`The lock of ${sourceInWords(source)} was not found on its server, so it is tested by its behaviour.`);
+  const { serverNames: _, ...traits } = (await findTraits(source, on, options)).traits;
+  return { source, on, traits: { ...traits, unseen: true } };
+};
+
+const findTraits = async (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
   const name = sourceInWords(source);
   const { ttl = defaultLease(options), contract, say } = options;
   const { usersServers } = options.deployment;
@@ -77,7 +89,7 @@ const findTraits = async (source: Source, options: PreflightOptions): Promise<{ 
   const workload: Workload = { contenders: 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [20, 60] };
   // With one permit, the next holder shows the end of a lease.
   await using bed = await PreflightBed.open(contract?.permits ? { ...options, contract: { ...contract, permits: 1 } } : options);
-  await bed.prepare(source, 'other', workload);
+  await bed.prepare(source, on, workload);
   const { contenders } = bed;
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   const began = bed.now;

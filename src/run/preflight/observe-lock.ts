@@ -9,6 +9,7 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
 import { list } from '../../model/phrases.ts';
+import { lockNameOf } from '../../model/postgres-lock.ts';
 import type { Workload } from '../../model/scenario.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
@@ -34,7 +35,9 @@ import {
   RELEASE_LIMIT,
   releasedBeforeEnter,
   releasedKeys,
+  removedKeys,
   timeLeft,
+  UnseenLock,
   valueIn,
 } from './observed-keys.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
@@ -203,18 +206,28 @@ const inspectFirstHold = async (
     held = await holdAgain(bed);
     newKeys = changedKeys(before, held);
   }
+  const mayKeepKey = reported.contract?.leader ?? reported.contract?.oncePer;
+  // Only its release tells such a lock from other data.
+  const isRecord = newKeys.length === 0 && servers.hasRecords && bed.usedServers.size > 0;
+  if (isRecord) {
+    servers.turnToRecords();
+    held = await servers.keys();
+    newKeys = [...held.keys()];
+    if (newKeys.length === 0 || mayKeepKey) throw new UnseenLock();
+  }
   const readsTtl = leaseOf([held], keyOfLock(word, held, newKeys)).ownTtl === undefined && !clientsOf(on)?.sessions;
   if (newKeys.length > 0) bed.startSecondCopy(readsTtl ? shortLeaseOn(on, ttl) : undefined);
   await endHold(bed, name, word);
   if (newKeys.length === 0) throw keyGoneBeforeEnter(name, word, events) ?? noKeyFound(name, on);
-  const mayKeepKey = reported.contract?.leader ?? reported.contract?.oncePer;
-  let released = mayKeepKey ? newKeys : await keysOfRelease(bed, word, held, newKeys);
+  let released = mayKeepKey ? newKeys : await (isRecord ? removedKeys(bed, newKeys) : keysOfRelease(bed, word, held, newKeys));
+  if (isRecord && released.length !== 1) throw new UnseenLock();
   if (released.length === 0) {
     const hasElections = clientsOf(on)?.hasElections;
     if (!hasElections && (await blocksRival(bed, name, word))) {
       say(keepsLockInWords(name));
       return { reported, key: keyOfLock(word, held, newKeys), keysDuringHold: held, acquireTime, keepsLock: true };
     }
+    if (servers.hasRecords) throw new UnseenLock();
     if (!hasElections)
       throw new UsageError(`${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`, {
         hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
@@ -279,6 +292,10 @@ const inspectSecondHold = async (
   // A leader may have to wait for its own lease.
   const heldAgain = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
   const value = valueIn(heldAgain, key);
+  // Each hold, or each copy, may have a row of its own.
+  const isRow = (lockNameOf(key)?.form ?? 'advisory') !== 'advisory' && hasOneHolder(contract);
+  const isTakenAgain = value !== undefined && (contract.leader || value !== valueIn(free, key));
+  if (isRow && !isTakenAgain) throw new UnseenLock();
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
   const inValue =
@@ -288,6 +305,7 @@ const inspectSecondHold = async (
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
   const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience, contract, say };
   const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
+  if (isRow && keepsValue && secondValue === undefined && !contract.leader) throw new UnseenLock();
   const shown = inValue && mayReadValue(bed.events, SECOND_COPY) ? inValue : lease;
   const seen = { name, on, word: reported.word, key, contract, free, hasSession: session !== undefined };
   const needsMore = isLeaseNeeded(options) || !hasOneHolder(contract);

@@ -28,6 +28,9 @@ export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]
 /** No server shows the lock. A self-driven program is judged by its work then. */
 export class NoKeyError extends UsageError {}
 
+/** The lock uses its servers, and no single key there shows its holder. It is started again, and tested by its behaviour. */
+export class UnseenLock extends Error {}
+
 export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
   const { defaultAddress, variable, unseenHint } = clientsOf(on) ?? {};
   return new NoKeyError(`${name} reported that it had the lock, but there was no key on any server (${ARRANGEMENTS[on].words})`, {

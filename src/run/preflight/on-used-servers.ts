@@ -2,12 +2,15 @@
  * A lock may use fewer independent servers than it is given, such as three of five. Then it is tested on as many as it uses. Otherwise faults would
  * hit servers that do not matter to it, and a majority of all servers would not be a majority of its own.
  */
+
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
+import { measureUnseenLock } from './measure-lease.ts';
 import { type ObservedLock, observeLock } from './observe-lock.ts';
+import { UnseenLock } from './observed-keys.ts';
 import type { PreflightOptions } from './preflight-bed.ts';
 import type { ServersInUse } from './server-inspector.ts';
 
@@ -23,7 +26,11 @@ const unusedServers = (name: string, { all, used }: ServersInUse, more = ''): Us
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
 export const observeOnUsedServers = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
-  const { customLock, servers } = await observeLock(source, on, options);
+  const observed = await observeLock(source, on, options).catch((error: unknown) => {
+    if (!(error instanceof UnseenLock)) throw error;
+  });
+  if (!observed) return measureUnseenLock(source, on, options);
+  const { customLock, servers } = observed;
   const { all, used } = servers;
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
   const name = sourceInWords(source);

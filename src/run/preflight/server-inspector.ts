@@ -23,6 +23,7 @@ export class ServerInspector implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
+  #listing: 'keys' | 'records' = 'keys';
   /** Waits before the lock was used. */
   #earlierWaits = { replicas: 0, disk: 0 };
 
@@ -44,8 +45,18 @@ export class ServerInspector implements AsyncDisposable {
     this.#earlierWaits = { replicas: await this.#countWaits('replicas'), disk: await this.#countWaits('disk') };
   }
 
+  /** Whether a lock may hide among ordinary data on these servers. */
+  get hasRecords(): boolean {
+    return this.#cluster.lockNodes.some(({ server }) => server.records);
+  }
+
+  /** From now on, `keys` lists the records in place of what looks like a lock. */
+  turnToRecords(): void {
+    this.#listing = 'records';
+  }
+
   async keys(): Promise<Keys> {
-    const names = new Set((await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.keys?.() ?? []))).flat());
+    const names = new Set((await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[this.#listing]?.() ?? []))).flat());
     const keys = new Map<string, readonly StoredKey[]>();
     for (const key of names) {
       const states = Object.values(await this.#cluster.observe(key));

@@ -25,9 +25,11 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
     .filter(({ holder, intruder: { entered } }) => entered.at - holder.from < lease && run.faults.between(0, entered.line).length === 0);
   if (!first?.neighbour) return;
   const { holder, intruder, neighbour } = first;
-  const grant = run.traffic
-    .lockRequestsOf(intruder.process, intruder.from, intruder.entered.at)
-    .findLast(({ changes }) => changes.length > 0);
+  const sent = run.traffic.lockRequestsOf(intruder.process, intruder.from, intruder.entered.at);
+  // Its grant may be a statement that changed the row of the other name.
+  const grant =
+    sent.findLast(({ changes }) => changes.length > 0) ??
+    sent.findLast(({ shape, reply }) => /^(?:UPDATE|INSERT) /.test(shape) && !reply?.refused);
   yield {
     name: 'release:other-name',
     contenders: [neighbour.asker, holder.asker],

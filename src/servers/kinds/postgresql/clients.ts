@@ -20,9 +20,6 @@ export const postgresClients: ClientSupport = {
   variable: 'DATABASE_URL',
   leaseStep: 1,
   answerLimit: ANSWER_LIMIT,
-  unseenHint:
-    'Or is it SELECT … FOR UPDATE outside a transaction? Then the row is free again at once. ' +
-    'A row that does not say until when, or says it in local time, is not seen.',
   async addresses({ nodes }, open) {
     const [first, ...others] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no PostgreSQL for this lock');

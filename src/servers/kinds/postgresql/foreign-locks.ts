@@ -76,7 +76,7 @@ const readLocks = async (ask: Query, tables: readonly Table[], selects: readonly
   for (const { name, id, session, fields, pttl } of selects.length > 0 ? await readAll(ask, selects) : []) {
     const lock = { ...(name as LockName), id: String(id) };
     const table = tables.find((one) => 'table' in lock && one.name === lock.table);
-    const row = table && fields ? readLockRow(fields as StoredFields, table) : undefined;
+    const row = table && fields ? readLockRow(fields as StoredFields, table, lock.form === 'lease-row') : undefined;
     if (!row?.isFree) locks.set(keyOf(lock), { value: row?.value ?? String(session), pttl: Number(pttl) });
   }
   return locks;

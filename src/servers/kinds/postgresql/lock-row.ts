@@ -19,7 +19,8 @@ const STATE = /^(?:lock_?)?(?:state|status)$/i;
 const FREE = /^(?:free|unlocked|released|available)$/i;
 const TIME = /^\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?$/;
 
-export const readLockRow = (fields: StoredFields, { types, known_by: knownBy }: Table): LockRow => {
+/** `hasEnd`: a column has the end of a lease. Without one, a held row must have some text and some time, if it has columns for them. */
+export const readLockRow = (fields: StoredFields, { types, known_by: knownBy }: Table, hasEnd: boolean): LockRow => {
   const all = Object.entries(fields);
   // A numeric token counts the grants.
   const candidates = all.filter(([name, field]) => !knownBy.includes(name) && !(typeof field === 'number' && /token/i.test(name)));
@@ -32,6 +33,9 @@ export const readLockRow = (fields: StoredFields, { types, known_by: knownBy }: 
   const isMarkedFree = candidates.some(
     ([name, field]) => (FLAG.test(name) && (field === false || field === 0)) || (STATE.test(name) && FREE.test(String(field))),
   );
-  const isCleared = owners.length > 0 ? owners.every(([, field]) => (field ?? '') === '') : decodeLock(fields, 0).isFree;
+  const areEmpty = (some: typeof all): boolean => some.length > 0 && some.every(([, field]) => (field ?? '') === '');
+  const lacks = (type: RegExp): boolean => !hasEnd && areEmpty(candidates.filter(([name]) => type.test(types[name] ?? '')));
+  const isCleared =
+    lacks(/^timestamp/) || (owners.length > 0 ? areEmpty(owners) : lacks(/^(?:text|character|uuid)/) || decodeLock(fields, 0).isFree);
   return { value, holder: owners.length > 0 ? JSON.stringify(owners) : value, isFree: isMarkedFree || isCleared };
 };

@@ -1,10 +1,10 @@
 /** The tap on PostgreSQL: it reads the statements of every connection, and watches the lock that the preflight has found. */
 import type { Topic } from '../../../../model/conversation.ts';
-import { type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
+import { belongsToSession, type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
 import type { OpenKindTap, TappedServer } from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 import { PostgresProtocol } from './postgres-protocol.ts';
-import { belongsToSession, ServerWatch } from './server-watch.ts';
+import { ServerWatch } from './server-watch.ts';
 import { Sessions } from './sessions.ts';
 import { describeStatement, type Statement } from './statement.ts';
 

@@ -11,7 +11,7 @@ const changesOf = (...writes: Write[]): string => {
   const lines: string[] = [];
   const changes = new RowChanges(({ what, by, resumes }) => lines.push([resumes ? 'resumed' : what, by].join(' ').trim()));
   for (const [at, by, shape, fields, end] of writes)
-    changes.committed({ ...readLockRow(fields, TABLE), content: JSON.stringify(fields), end }, { by, shape }, at, at);
+    changes.committed({ ...readLockRow(fields, TABLE, end !== NO_END), content: JSON.stringify(fields), end }, { by, shape }, at, at);
   return lines.join(', ');
 };
 

@@ -19,7 +19,7 @@ export interface Author {
 /** A release may write the present time, rounded up. */
 const ROUNDING: Millis = 2;
 /** An end that is longer ago marks a free row, and is no late grant. */
-const LONG_AGO: Millis = 3_600_000;
+const LONG_AGO: Millis = 365 * 86_400_000;
 
 export class RowChanges {
   readonly #write: (change: LockChange) => void;

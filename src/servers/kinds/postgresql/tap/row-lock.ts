@@ -85,7 +85,9 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
   await client.query(`listen ${name}`);
 
   const versionOf = (row: StoredRow | undefined): RowVersion | undefined =>
-    row ? { ...readLockRow(row.fields, table), content: JSON.stringify(row.fields), end: Number(row.end) } : undefined;
+    row
+      ? { ...readLockRow(row.fields, table, watched.column !== undefined), content: JSON.stringify(row.fields), end: Number(row.end) }
+      : undefined;
   const listing = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isRowSql(watched, 'its_row')}`;
   let listed: RowVersion | undefined;
   let last: Awaited<ReturnType<typeof readStatus>>;

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Client } from 'pg';
 import { pause } from '../../../../model/deadline.ts';
-import { keyOf, type LockName } from '../../../../model/postgres-lock.ts';
+import { belongsToSession, keyOf, type LockName } from '../../../../model/postgres-lock.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Endpoint } from '../../../../model/topology.ts';
 import { keepAttached } from '../../../links/tap/keep-attached.ts';
@@ -18,8 +18,6 @@ import type { Sessions } from './sessions.ts';
 
 /** A lease or a session ends without a statement. */
 const LOOK_INTERVAL: Millis = 40;
-
-export const belongsToSession = ({ form }: LockName): boolean => form === 'advisory' || form === 'locked-row';
 
 export interface WatchOptions extends Pick<KindContext, 'clock' | 'write'> {
   readonly node: string;
