@@ -20,7 +20,7 @@ const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), w
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.
 The page names a bug only after it was traced to the library's source. [Bugs found](#bugs-found) has the evidence for each.`;
 
-const LEGEND = `A *bug* is a [broken duty](verdicts.md#bugs-precautions-and-limits). No duty is judged on PostgreSQL or Kubernetes. A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
+const LEGEND = `A *bug* is a [broken duty](verdicts.md#bugs-precautions-and-limits). No duty is judged on Kubernetes. A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
 *Faults* are those of the hunt's sweep. The last column refers to the [methods](#methods).`;
 
 const EACH_LIBRARY = `Run the commands in a clone, after \`npm install\`.
@@ -59,7 +59,7 @@ const precautionCell = (rows: readonly Findings[], name: string): string => {
   return runs.length > 0 ? 'not decided' : '–';
 };
 
-const UNREAD_SERVERS = /^(?:postgresql|kubernetes)/;
+const UNREAD_SERVERS = /^kubernetes/;
 
 const bugsCell = (rows: readonly Findings[]): string => {
   const causes = code(rows.flatMap(({ bugs }) => bugs).map(({ cause }) => cause));

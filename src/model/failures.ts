@@ -222,6 +222,12 @@ export const BREACHES = {
     advice: 'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
     endsLock: false,
   },
+  'grant:shared-session': {
+    duty: 'enter only on a grant',
+    title: 'It takes the lock of a session through a pooler that shares sessions',
+    advice: 'Use pg_advisory_xact_lock, and keep its transaction open during the work. Or connect past the pooler, or in its session mode.',
+    endsLock: false,
+  },
   'release:foreign-delete': {
     duty: 'touch only your own',
     title: "It deletes another holder's key",

@@ -8,7 +8,7 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { stayHealthy } from './behaviour/healthy-holder.ts';
 import { keepNamesApart } from './behaviour/other-name.ts';
 import { takeOverInTime } from './behaviour/takeover.ts';
-import { keptByConnection } from './connection-locks.ts';
+import { keptByConnection, sharedSession } from './connection-locks.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
 import { heedRefusal } from './heed-refusal.ts';
 import { keepIt } from './keep.ts';
@@ -45,7 +45,7 @@ const recordedDuties = (run: RunState): Duty[] => {
  * stall. What a healthy holder does counts only where the record names no request.
  */
 export const breachesIn = (run: RunState): Finding[] => {
-  const tiers = [[keepNamesApart(run), takeOverInTime(run)], recordedDuties(run), [stayHealthy(run)]];
+  const tiers = [[keepNamesApart(run), takeOverInTime(run)], recordedDuties(run), [sharedSession(run), stayHealthy(run)]];
   return tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];
 };
 

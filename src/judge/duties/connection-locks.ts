@@ -1,13 +1,15 @@
-/** Let go, for a lock that belongs to a connection to PostgreSQL: only that connection can release it, and a pool keeps it open. */
+/** The duties of a lock that belongs to a connection to PostgreSQL. Only that connection can release it, and a pool keeps it open or lends it to others. */
 
 import type { Entry } from '../../history/entries.ts';
 import { isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Turn } from '../../history/turns.ts';
+import type { HeldTurn, Turn } from '../../history/turns.ts';
+import { hasOneHolder } from '../../model/contract.ts';
 import { span } from '../../model/phrases.ts';
+import { lockNameOf } from '../../model/postgres-lock.ts';
 import { BUSY_DELAY, CLEANUP_TIME } from '../../model/tolerances.ts';
-import { type Accusation, changeLine, endLine, exchangeLine } from './proof.ts';
+import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
 const STATEMENTS_SHOWN = 3;
 
@@ -69,3 +71,30 @@ export const keptByConnection = (run: RunState): Accusation | undefined => {
     }
   return undefined;
 };
+
+const SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
+
+/** PostgreSQL grants a session its own lock again. So two holders that were both granted it through PgBouncer, without a fault, had shared a session. */
+export function* sharedSession(run: RunState): Generator<Accusation> {
+  if (run.begin.topology !== 'postgresql-pooled' || !hasOneHolder(run.contract)) return;
+  const grantOf = ({ process, from, entered }: HeldTurn) => {
+    const last = run.traffic.lockRequestsOf(process, from, entered.at).findLast(({ shape }) => SESSION_LOCK.test(shape));
+    return last?.reply && !last.reply.error && !last.reply.refused ? last : undefined;
+  };
+  const held = run.turns.held
+    .filter(({ key }) => lockNameOf(key)?.form === 'advisory')
+    .toSorted((one, other) => one.entered.line - other.entered.line);
+  for (const [index, later] of held.entries()) {
+    const earlier = held[index - 1];
+    if (earlier?.exited?.how !== 'done' || earlier.exited.line < later.entered.line || earlier.process === later.process) continue;
+    const [first, second] = [grantOf(earlier), grantOf(later)];
+    if (!first || !second || run.faults.between(0, later.entered.line).length > 0) continue;
+    yield {
+      name: 'grant:shared-session',
+      contenders: [later.asker, earlier.asker],
+      key: later.key,
+      text: `${earlier.asker} and ${later.asker} were both granted the lock of a session, which PgBouncer lends to any client between two transactions.`,
+      proof: [exchangeLine(first), ...enterLine(earlier), exchangeLine(second), ...enterLine(later), ...endLine(earlier)],
+    };
+  }
+}

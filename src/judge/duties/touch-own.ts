@@ -82,7 +82,9 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   // It may have checked whose key it is, in a request of its own.
   const check = run.traffic
     .lockRequestsOf(culprit, since ?? change.at, change.earliestAt)
-    .findLast(({ id, node, changes }) => id !== exchange?.id && node === exchange?.node && changes.length === 0);
+    .findLast(
+      ({ id, node, shape, changes }) => shape !== 'BEGIN' && id !== exchange?.id && node === exchange?.node && changes.length === 0,
+    );
   const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
   const means = isRedis(run.begin) ? 'SET … NX PX, or a script' : 'a conditional request';
   // A proof lists requests as they were sent, and those of one moment as the server ran them.

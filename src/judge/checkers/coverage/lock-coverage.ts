@@ -10,8 +10,9 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
-import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
+import { endedIncarnation, holderIncarnation, processOf } from '../../../model/life.ts';
 import { list, plural } from '../../../model/phrases.ts';
+import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
@@ -122,8 +123,16 @@ export class LockCoverage implements CoverageRule {
     const isContended = this.#attempted(endedOperation);
     // A grant beside other holders tests nothing while the contract has room for it.
     if (this.#open.length === 0 || (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))) return;
-    for (const fault of this.#open) fault.attempted(event, endedOperation?.event.at ?? event.at);
+    const since = endedOperation?.event.at ?? event.at;
+    for (const fault of this.#open) fault.attempted(this.#withRefusedStatement(event, since), since);
     this.#open = this.#open.filter(({ settled }) => !settled);
+  }
+
+  /** By the server's clock a row may look free, while a lock on its clients' clocks is still refused. */
+  #withRefusedStatement(event: Outcome, since: Nanos): Outcome {
+    if (event.type !== 'fail' || event.answers?.length !== 0 || lockNameOf(event.key)?.form !== 'lease-row') return event;
+    const reply = this.#run.traffic.lockRequestsOf(processOf(event.writer), since, event.at).findLast((sent) => sent.reply?.refused)?.reply;
+    return reply ? { ...event, answers: [{ node: reply.node, said: 'refused', at: reply.at }] } : event;
   }
 
   /** @returns whether holders left no room for the attempt */

@@ -107,4 +107,5 @@ export const protocolStep = (shape: string, sql = shape): Statement => ({ ...des
 const [HEAD, TAIL] = [56, 100];
 
 /** The condition of a statement is at its end, so a long one loses its middle. */
-export const shortened = (sql: string): string => (sql.length > HEAD + TAIL + 3 ? `${sql.slice(0, HEAD)} … ${sql.slice(-TAIL)}` : sql);
+export const shortened = (sql: string): string =>
+  sql.length > HEAD + TAIL + 3 ? `${sql.slice(0, HEAD).replace(/ \S*$/, '')} … ${sql.slice(-TAIL).replace(/^\S* /, '')}` : sql;
