@@ -38,6 +38,6 @@ export default defineScenario({
     "B enters when A's lease expires, or at once if the lock belongs to a connection.",
   sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#liveness-arguments'],
   locks: ['single'],
-  stories: { single: story, sentinel: story, 'postgresql-single': story },
+  stories: { single: story, sentinel: story, cluster: story, independent: story, 'postgresql-single': story, other: story },
   broken: [{ lock: 'postgres-owner', expect: unavailable('the row names a dead owner until an operator clears it') }],
 });

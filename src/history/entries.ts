@@ -79,7 +79,7 @@ export class Entries {
   /** The history has no changes after this time. Until the last line is read, `NEVER`. */
   end: Nanos = NEVER;
   readonly #nodes: readonly string[];
-  readonly #firstKeyOf: ReadonlyMap<string, string | undefined>;
+  readonly #firstKeyOf: (key: string) => string;
   readonly #wallAtOrigin: number;
   readonly #traffic: Traffic;
   readonly #pauses: Pauses;
@@ -95,9 +95,9 @@ export class Entries {
   readonly #unwatched = new Map<string, Entry>();
   #lastOfTap = { seq: 0, at: 0 };
 
-  constructor({ nodes, keys, otherKeys = [], startedAt }: Begin, traffic: Traffic, pauses: Pauses) {
+  constructor({ nodes, keys, otherKeys = [], contract, startedAt }: Begin, traffic: Traffic, pauses: Pauses) {
     this.#nodes = nodes;
-    this.#firstKeyOf = new Map(otherKeys.map((other) => [other, keys[0]]));
+    this.#firstKeyOf = (key) => (otherKeys.includes(key) || contract?.oncePer ? (keys[0] ?? key) : key);
     this.#wallAtOrigin = Date.parse(startedAt) || 0;
     this.#traffic = traffic;
     this.#pauses = pauses;
@@ -203,7 +203,7 @@ export class Entries {
 
   #create(created: Change): Entry {
     const { node = STORE, by, at, replicated } = created;
-    const key = this.#firstKeyOf.get(created.key) ?? created.key;
+    const key = this.#firstKeyOf(created.key);
     const before = by === undefined ? this.#unwatched.get(placeOf(created)) : undefined;
     const owner = before && isListedAgain(created, before) ? before.owner : by;
     const entry: Entry = { node, key, owner, created, updates: [], from: at, to: NEVER };

@@ -53,6 +53,8 @@ export interface Workload {
   readonly retry: Range;
   readonly extend?: Extension;
   readonly roles?: Readonly<Record<string, Role>>;
+  /** Contenders do not take a custom lock once before the run. On servers of an unknown kind they must, since only a grant shows those ready. */
+  readonly cold?: true;
   /** Contenders that make no attempt before a step lets them. */
   readonly waiting?: readonly string[];
   /** What the lock promises. Absent for a mutex. */

@@ -38,7 +38,7 @@ export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
  * An experiment that shows a bug by the lock's behaviour, on any server. It takes the place of the aftermath.
  * - `release`: a rival asks after a release.
  * - `health`: the victim works for long, in the phase `waiting` after a long wait, and then stays idle.
- * - `takeover`: a holder dies after long work or a long wait. After a fault of the victim, the next holder dies.
+ * - `takeover`: a holder dies after long work, a long wait or, in the phase `acquiring`, several holds. After a fault of the victim, the next holder dies.
  * - `names`: the third contender uses another lock name during a hold.
  */
 export const PROBES = ['release', 'health', 'takeover', 'names'] as const;
@@ -50,6 +50,7 @@ export const ROUNDS = [
   'fresh-takeover',
   'takeover-after-work',
   'takeover-after-wait',
+  'takeover-after-holds',
   'takeover-after-fault',
   'takeover-beside-name',
   'one-name',

@@ -11,7 +11,7 @@ from redis import Redis, RedisError
 
 KEY, TTL, BUG = os.environ["LOCK_KEY"], int(os.environ["LOCK_TTL_MS"]), os.environ.get("BUG")
 LEASE = TTL / 1000
-redis = Redis.from_url(os.environ["REDIS_URL"], protocol=2, socket_timeout=LEASE)
+redis = Redis.from_url(os.environ["REDIS_URL"], socket_timeout=LEASE)
 
 IF_MINE = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end "
 RENEW = {

@@ -34,6 +34,7 @@ export const CUSTOM_LOCK_STORIES = {
     'pause-node': 'violated',
     'refused-holder': 'violated',
     'clock-skew': 'holds',
+    'kill-holder': 'holds',
     // any-server.e2e.test.ts
     baseline: ELSEWHERE,
     'long-work': ELSEWHERE,

@@ -21,7 +21,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { titleOf, titlesOf } from '../../report/outcome/run-in-words.ts';
-import { needsMeasuredRenewal } from '../../run/planning/fit/newly-fit.ts';
+import { isNewlyFit } from '../../run/planning/fit/newly-fit.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -77,7 +77,7 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
 
   const expectationOf = (plan: RunPlan): Expectation => {
     const run = { scenario: plan.scenario.name, lock: plan.lock.name, topology: plan.topology };
-    if (!knownScenarios?.includes(MEASURED_RENEWAL) && needsMeasuredRenewal(plan)) newlyFit.push(run);
+    if (!knownScenarios?.includes(MEASURED_RENEWAL) && isNewlyFit(plan)) newlyFit.push(run);
     const age = updateBaseline ? 'covered' : ageOf(run);
     if (age === 'newer') return { kind: 'any', why: `it is newer than ${file}` };
     return age === 'undated' ? acceptingLimits(plan, `${file} may be older than this scenario`) : withAccepted(plan, run, entries);

@@ -3,6 +3,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { namesIn } from '../../locks/custom/placeholders.ts';
+import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { millis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
@@ -57,9 +58,17 @@ const isShown = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
 const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
   on === 'other' || (!isShown(value) && process.env[name] !== value && (value.startsWith('@') || namesIn([value]).length > 0));
 
+const promiseOptions = ({ permits, readWrite, reentrant, leader, oncePer }: Contract = MUTEX): string[] => [
+  ...(permits ? ['--permits', String(permits)] : []),
+  ...(readWrite ? ['--read-write'] : []),
+  ...(reentrant ? ['--reentrant'] : []),
+  ...(leader ? ['--leader'] : []),
+  ...(oncePer ? ['--once-per', oncePer.words] : []),
+];
+
 /** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
 const optionsFor = (
-  { name, customLock }: LockDefinition,
+  { name, customLock, contract }: LockDefinition,
   { env = {}, server = [], servers = [], setup = customLock?.source.setup, composeFile }: RunFlags,
 ): string[] => {
   const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
@@ -68,6 +77,7 @@ const optionsFor = (
   return [
     ...compose,
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
+    ...promiseOptions(contract),
     ...(setup === undefined ? [] : ['--setup', setup]),
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [

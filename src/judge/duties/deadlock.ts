@@ -32,10 +32,12 @@ export const deadlockIn = ({ from, to, turns: [{ key, process }] }: Stall, run: 
         watch: run.traffic.sentBy(turn.process, turn.from, until).findLast(({ listens }) => listens),
       }),
     );
+  // An inner hold may wait for the outer one.
+  const mayWaitForItself = run.contract.reentrant && run.faults.all.length === 0;
   const isFirst = (entry: Entry): boolean => lasting.find((other) => placeOf(other) === placeOf(entry)) === entry;
   const waitsFor = ({ turn, entries, watch }: Waiter, entry: Entry): boolean => {
     const { queued, entry: name } = entry.created;
-    if (entry.owner === turn.process) return false;
+    if (entry.owner === turn.process && !(mayWaitForItself && entries.includes(entry))) return false;
     if (queued) return name !== undefined && watch?.keys?.some((watched) => watched.endsWith(name)) === true;
     // Each has a part of the lock, on another server or in another key.
     return isFirst(entry) && entries.some(isFirst);
@@ -52,7 +54,11 @@ export const deadlockIn = ({ from, to, turns: [{ key, process }] }: Stall, run: 
     name: 'liveness:deadlock',
     contenders: [first, ...others],
     key,
-    text: `${list([first, ...others])} waited for each other for ${span(from, to)}. Each kept an entry that another needed, and no fault was on.`,
+    advice: others.length === 0 ? 'Recognise the owner of the lock, and count its holds.' : undefined,
+    text:
+      others.length === 0
+        ? `${first} took its lock a second time, and waited for its own entry for ${span(from, to)}.`
+        : `${list([first, ...others])} waited for each other for ${span(from, to)}. Each kept an entry that another needed, and no fault was on.`,
     proof: cycle.flatMap(({ entries, watch }) => [
       ...entries.slice(0, 2).map(({ created }) => changeLine(created, 'and it keeps that entry')),
       ...(watch ? [exchangeLine(watch, 'and it waits')] : []),

@@ -12,7 +12,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { nanos } from '../../model/time.ts';
-import { nearlyAll, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
+import { nearlyAll, OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
@@ -38,9 +38,10 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   const { asker, process, key, entered, exited } = turn;
   if (change.what !== 'deleted' || change.by !== process || change.earliestAt < entered.at || exited?.how === 'left') return undefined;
   // A lock may give its key up when it cannot renew it, if it tells its holder at once.
-  // Without a fault it has no reason to, and a holder that finishes its work was never told.
-  const isUnprovoked = turn.asked && exited?.how === 'done' && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
-  const reaction = isUnprovoked ? RECORDING_LAG : REACTION_TIME + RECORDING_LAG;
+  // Without a fault it has no reason to. A holder that hears of a renewal after that, or finishes its work, was not told.
+  const isUnprovoked = turn.asked && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
+  const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
+  const reaction = isMisled ? OUTPUT_DELAY : RECORDING_LAG + (isUnprovoked && exited?.how === 'done' ? 0 : REACTION_TIME);
   const isSilent = workedOnAfter(turn, change.at, run) > reaction && !turn.wasRefusedExtension;
   if (!isSilent && !(turn.asked && metMinorityFault(loss, run))) return undefined;
   return {

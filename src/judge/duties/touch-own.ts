@@ -66,15 +66,26 @@ const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
     .some(({ owner, node }) => owner === change.by && node === entry.node);
 };
 
+/**
+ * Several holders may share a count or a time to live. A separate key for the writer, or for a period, has one holder. A contender may swap the value
+ * of a period's key to see whether it is the first, so that counts only if it enters.
+ */
+const isKeyOfOne = (
+  { created, key }: Entry,
+  victim: HeldTurn | undefined,
+  { by, earliestAt }: Change,
+  { contract, turns }: RunState,
+): boolean => {
+  if (created.key === key || created.entry !== undefined || created.adds) return false;
+  return contract.oncePer ? turns.ofOwner({ owner: by, key }, earliestAt).some(wasHeld) : contract.readWrite === true && !victim?.shared;
+};
+
 const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
   const { by: culprit, what, exchange } = change;
   if (culprit === undefined || culprit === entry.owner || !(what === 'deleted' || what === 'overwritten' || what === 'renewed'))
     return undefined;
   const victim = holdOn(entry, change.at, run);
-  // Holders may share a count or a time to live. A separate key for the writer has one holder.
-  const isWritersKey = run.contract.readWrite && !victim?.shared && entry.created.key !== entry.key;
-  const isOwnKey = isWritersKey && entry.created.entry === undefined && !entry.created.adds;
-  if (what !== 'deleted' && !hasOneHolder(run.contract) && !isOwnKey) return undefined;
+  if (what !== 'deleted' && !hasOneHolder(run.contract) && !isKeyOfOne(entry, victim, change, run)) return undefined;
   if (!victim || (what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run))) return undefined;
   const { name, verb } = WRONGS[what];
   const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);

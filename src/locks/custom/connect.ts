@@ -50,7 +50,7 @@ interface ContenderContext {
   readonly name: string;
   readonly incarnation: number;
   readonly history: string;
-  readonly workload: Pick<Workload, 'ttl' | 'contenders' | 'roles' | 'contract'>;
+  readonly workload: Pick<Workload, 'ttl' | 'contenders' | 'roles' | 'contract' | 'cold'>;
   readonly servers: LockServers;
 }
 
@@ -118,7 +118,7 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
   const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
   const { otherName } = contender.workload.roles?.[contender.name] ?? {};
   // A warm-up would use up a period, leave a record that keeps the others out, or use another name before its time.
-  const staysCold = contract.oncePer || contract.leader || traits?.keepsLock || otherName;
+  const staysCold = contract.oncePer || contract.leader || traits?.keepsLock || otherName || (contender.workload.cold && isSeen);
   const warmUp: typeof acquireOnce = async (asker, name) => {
     await asker.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
     return staysCold ? true : oneAtATime(`${contender.history}.warm-up`, () => acquireOnce(asker, name));

@@ -234,6 +234,10 @@ export class Conductor implements Disposable {
     const pattern = jobLock ? patternOf(jobLock) : service?.locks?.pattern;
     // The busiest key is known to be a lock before its first acquire.
     const patterns = pattern === undefined ? [] : [pattern, ...(service?.busiestKey === undefined ? [] : [service.busiestKey])];
+    // A key may have the number or the time of its period.
+    const ofPeriods = plan.lock.customLock?.traits.contract?.oncePer
+      ? this.#keys.filter((key) => /\d/.test(key)).map((key) => key.replaceAll(/\d+/g, '*'))
+      : [];
     return Testbed.open({
       ...processOptions,
       runtime,
@@ -241,7 +245,12 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: { exact: [...this.#keys, ...otherKeys], name: this.#lockName, patterns, acquires: service?.locks?.acquires },
+        keys: {
+          exact: [...this.#keys, ...otherKeys],
+          name: this.#lockName,
+          patterns: [...patterns, ...ofPeriods],
+          acquires: service?.locks?.acquires,
+        },
         onFailure: (error) => this.#failure.abort(error),
       },
       program: plan.lock.customLock && { ...plan.lock.customLock, environment, lockName: this.#lockName },

@@ -6,7 +6,7 @@ import type { CustomLock } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { customLockDefinition } from './custom-lock-definition.ts';
-import { needsMeasuredRenewal } from './fit/newly-fit.ts';
+import { isNewlyFit } from './fit/newly-fit.ts';
 import { comparedLeaseInWords, longLeaseInWords, waitsForLongLease } from './lease-time.ts';
 import { planRun } from './plan-run.ts';
 
@@ -121,7 +121,7 @@ it('only proves the finding of the preflight for a lock that stays taken', () =>
 });
 
 it('tells the runs that an older baseline cannot cover', () => {
-  const isNew = (name: string, customLock: CustomLock) => needsMeasuredRenewal(plan(name, customLock));
+  const isNew = (name: string, customLock: CustomLock) => isNewlyFit(plan(name, customLock));
   expect([program(), program({ renews: true }), module({ extends: true })].map((lock) => isNew('cut-off-holder', lock))).toEqual([
     true,
     false,

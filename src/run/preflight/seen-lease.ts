@@ -3,10 +3,13 @@
 import { type Contract, hasOneHolder } from '../../model/contract.ts';
 import { type LockTraits, PREFLIGHT_TTL, RENEWAL_TTL } from '../../model/custom-lock.ts';
 import type { Millis } from '../../model/time.ts';
-import { nearlyAll } from '../../model/tolerances.ts';
+import { millis } from '../../model/time.ts';
+import { nearlyAll, SERVER_DELAY } from '../../model/tolerances.ts';
 import type { TopologyKind } from '../../model/topology.ts';
+import { can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { handTo, LONGEST_LEASE, measureEnd, movesItsEnd } from './lease-experiments.ts';
+import { mayReadValue } from './lease-in-value.ts';
 import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
@@ -41,8 +44,8 @@ const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => 
 };
 
 /** Too short a lease accuses nobody, so a measured one ends at the rival's last refusal. */
-const hiddenLeaseOf = async (bed: PreflightBed, name: string): Promise<Lease> => {
-  const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit: HIDDEN_LEASE_LIMIT, isSeen: true });
+const hiddenLeaseOf = async (bed: PreflightBed, name: string, limit = HIDDEN_LEASE_LIMIT): Promise<Lease> => {
+  const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, isSeen: true });
   if (end.by !== 'lease') return {};
   const isAsAsked = end.least <= PREFLIGHT_TTL && end.most >= nearlyAll(PREFLIGHT_TTL);
   return { leaseInValue: true, ownTtl: isAsAsked ? PREFLIGHT_TTL : Math.floor(end.least / 100) * 100, ...(end.renews && { renews: true }) };
@@ -59,5 +62,9 @@ export const completeLease = async (bed: PreflightBed, lock: SeenLock, shown: Le
   if (hasSession) return known;
   if (ownTtl === null || ownTtl > LONGEST_LEASE) return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, name))) };
   const renews = await movesItsEnd(bed, { key: own, inValue: leaseInValue && ownTtl, step: clientsOf(on)?.leaseStep ?? 1 });
-  return { ...known, ...(renews && { renews }) };
+  // A time to live beyond the requested lease may only clean up, if rivals read the value.
+  const limit = PREFLIGHT_TTL + millis(SERVER_DELAY);
+  const mayCleanUp = isExclusive && !leaseInValue && ownTtl > limit && can(on, 'redis') && mayReadValue(bed.events, SECOND_COPY);
+  const hidden = mayCleanUp ? await hiddenLeaseOf(bed, name, limit) : {};
+  return { ...known, ...(renews && { renews }), ...(hidden.ownTtl === PREFLIGHT_TTL && hidden) };
 };

@@ -62,7 +62,9 @@ const controlOf = (run: RunState): Control | undefined => {
   return fastest && slowest && slowest.most < NEVER ? { slowest, bound: 2 * slowest.most - fastest.most + CLEANUP_TIME } : undefined;
 };
 
-const growingLease = (cause: 'work' | 'wait', { slowest, bound }: Control, run: RunState): Accusation | undefined => {
+const CAUSES = { wait: ['a long wait', 'a longer wait'], holds: ['several holds', 'more holds'] } as const;
+
+const growingLease = (cause: 'work' | keyof typeof CAUSES, { slowest, bound }: Control, run: RunState): Accusation | undefined => {
   const [short, long] = takeoversOf(`takeover-after-${cause}`, run);
   // A holder dies at any point between two renewals.
   const tolerance = Math.max(BUSY_DELAY, leastRemaining(patienceOf(run)));
@@ -70,7 +72,7 @@ const growingLease = (cause: 'work' | 'wait', { slowest, bound }: Control, run: 
   const after = (takeover: Takeover): string =>
     cause === 'work'
       ? `after ${span(takeover.holder.entered.at, takeover.diedAt)} of work`
-      : `after a ${takeover === short ? 'long' : 'longer'} wait`;
+      : `after ${CAUSES[cause][takeover === short ? 0 : 1]}`;
   return {
     name: 'residue:growing-lease',
     contenders: [short.holder.asker],
@@ -102,7 +104,7 @@ const keptAlive = (takeover: Takeover, usesOtherName: boolean, { slowest, bound 
 export function* takeOverInTime(run: RunState): Generator<Accusation | undefined> {
   const control = controlOf(run);
   if (!control) return;
-  yield growingLease('work', control, run) ?? growingLease('wait', control, run);
+  yield growingLease('work', control, run) ?? growingLease('wait', control, run) ?? growingLease('holds', control, run);
   for (const takeover of takeoversOf('takeover-after-fault', run)) yield keptAlive(takeover, false, control);
   for (const takeover of takeoversOf('takeover-beside-name', run)) yield keptAlive(takeover, true, control);
 }

@@ -29,6 +29,8 @@ export interface LearnedLock {
   readonly requests: readonly LearnedRequest[];
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
+  /** How many requests its first acquire on new servers has, if that differs from later ones. */
+  readonly firstUse?: number;
   /** It has a lease or a session. */
   readonly expires: boolean;
   /** Its waiters are notified, and do not poll. */
@@ -47,6 +49,7 @@ type Request = EventOf<'request'>;
 interface LearningStep {
   readonly name: string;
   readonly trial: Trial;
+  readonly isCold?: true;
 }
 
 /** The victim's requests in this step. */
@@ -124,12 +127,21 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
 export const learnFrom = async (history: HistorySource, steps: readonly LearningStep[], ttl: Millis): Promise<LearnedLock> => {
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
-  const roles = [...grouped(steps, ({ trial }) => victimOf(trial)).values()].map((ofRole) => learnRole(events, ofRole, begin));
+  const warm = steps.filter(({ isCold }) => !isCold);
+  const roles = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofRole) => learnRole(events, ofRole, begin));
   const requests = roles.flatMap((role) => role.requests);
+  const first = steps.flatMap((step) => (step.isCold ? requestsIn(events, step, begin) : [])).filter(({ topic }) => topic === 'lock');
+  const failed = new Set(
+    events.flatMap((event) => (event.type === 'reply' && event.errorKind === 'unknown-script' ? [event.request] : [])),
+  );
+  // The fault NOSCRIPT covers the loading of a script.
+  const isUsual = ({ shape }: Request, index: number): boolean =>
+    failed.has(first[index - 1]?.id ?? -1) || requests.some((later) => later.phase === 'acquiring' && later.shape === shape);
   const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     requests,
     renews: begin?.renewed === true || requests.some(({ phase }) => phase === 'holding'),
+    ...(!first.every(isUsual) && { firstUse: Math.min(first.length, MOST_IN_PHASE) }),
     expires: lease !== undefined,
     listens: roles.some(({ listens }) => listens),
     ttl: lease ?? ttl,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LOCKS } from '../../../locks/built-in/catalogue.ts';
+import { castOf } from '../../../model/trial.ts';
 import { findByName } from '../../planning/find-by-name.ts';
 import { mistakesIn } from '../../planning/scenario-file/check-scenario.ts';
 import { profileOf } from '../profile.ts';
@@ -44,6 +45,18 @@ describe('the trials of a sweep', () => {
       'waiting LOADING',
     ]);
     expect(singleFaultsOn('etcd').filter(({ trial }) => trial.fault === 'LOADING')).toEqual([]);
+  });
+
+  it('let a writer meet a reader, and another writer once it has lost its lock', () => {
+    const lock = lockOf('read-write');
+    const profile = profileOf(lock, undefined);
+    const learned = { ...LEARNED, renews: true, requests: [{ ...request('releasing', 'DEL', 'deleted'), victim: 'c2' }] };
+    const late = singleFaults(learned, profile).filter(({ trial }) => trial.fault === 'late-request' && trial.lasts === 'lease');
+    const { roles } = planStory(storyOfTrials(late, profile, true), { lock, topology: 'single' }, 'seed').story.workload;
+    expect(late.map(({ trial }) => castOf(trial).map((name) => (roles?.[name]?.shared ? 'reader' : 'writer')))).toEqual([
+      ['writer', 'reader'],
+      ['writer', 'writer'],
+    ]);
   });
 
   it("give an application's request each fault as a holder and as a waiter, whatever the request was seen to do", () => {

@@ -5,7 +5,7 @@ import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
-import { type LockPhase, longerThan, RIVAL, THIRD, type Trial, VICTIM } from '../../../model/trial.ts';
+import { type LockPhase, longerThan, type RequestFault, RIVAL, THIRD, type Trial, VICTIM } from '../../../model/trial.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { isServerError } from '../../faults/at-request.ts';
 import type { HuntProfile } from '../profile.ts';
@@ -20,6 +20,8 @@ export interface PlannedTrial {
   readonly ttl?: Millis;
   /** It changes the servers or takes long, so no other trial shares its run. */
   readonly isAlone?: true;
+  /** It is the first use of the lock on its servers, so nothing warms up before it. */
+  readonly isCold?: true;
 }
 
 /** A fault, and the phases in which it tells something that the others do not. Default: all but `starting`. */
@@ -234,6 +236,7 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
   return [
     alone({ phase: 'holding', probe: 'health' }),
     alone({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
+    ...(lock.expires ? [alone({ phase: 'acquiring', probe: 'takeover' })] : []),
     ...(lock.renews && lock.expires ? ofRenewal.map((trial) => alone(trial)) : []),
   ];
 };
@@ -264,6 +267,15 @@ const firstRequests = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
   return atEachRequest([AT_START], { ...lock, requests }, profile);
 };
 
+/** The first use of a lock may create a row, a node or its permits. A rival then does the same, between two of these requests. */
+const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault): PlannedTrial[] =>
+  Array.from({ length: requests }, (_, index) => ({
+    name: `first-use-${index + 1}-${fault}`,
+    trial: { phase: 'acquiring', request: index + 1, fault, lasts: 100 },
+    isAlone: true,
+    isCold: true,
+  }));
+
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return [
@@ -276,6 +288,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...atEachRequest(SINGLE_FAULTS, lock, profile),
     ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
     ...firstRequests(lock, profile),
+    ...firstUse(lock, 'late-request'),
     ...outages(lock, profile),
   ];
 };
@@ -297,6 +310,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...longHold(lock, profile),
     ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
     ...onServers,
+    ...firstUse(lock, 'close-after'),
     ...atEachRequest(FURTHER_FAULTS, lock, profile),
   ];
 };

@@ -42,7 +42,8 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
     name: 'warm-up',
     trial: { phase: ownWork === undefined ? (renews ? 'holding' : 'acquiring') : 'working' },
   };
-  const steps = (profile.keepsLock ? trials : [warmUp, ...trials]).map(
+  const isCold = trials[0]?.isCold;
+  const steps = (profile.keepsLock || isCold ? trials : [warmUp, ...trials]).map(
     ({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }),
   );
   return {
@@ -51,6 +52,7 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
     workload: {
       ...cast,
       ttl,
+      ...(isCold && { cold: true }),
       hold: [0, 0],
       think: [0, 0],
       retry: [40, 60],
@@ -73,6 +75,7 @@ export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
   const phases = phasesOn(profile);
   const ofWriter = profile.contract?.readWrite ? phases.filter((phase) => phase !== 'starting' && phase !== 'working') : [];
   return [
+    ...(profile.ownWork === undefined ? [{ name: 'first-use', trial: { phase: 'acquiring' }, isCold: true } as const] : []),
     ...phases.map((phase) => ({ name: phase, trial: { phase } })),
     ...ofWriter.map((phase) => ({ name: `${RIVAL}-${phase}`, trial: { phase, victim: RIVAL } })),
   ];

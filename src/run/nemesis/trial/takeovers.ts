@@ -17,6 +17,7 @@ const PROMPT: Millis = millis(BUSY_DELAY);
 const GROWTH = 3;
 /** A lease may have grown to so many times the work or the wait. */
 const MOST_GROWTH = 10;
+const EARLIER_HOLDS = 3;
 
 interface Takeover {
   readonly round: RoundKind;
@@ -70,18 +71,22 @@ export const probeTakeover = async (trial: Trial, stage: ProbeStage): Promise<st
     await aftermath.take(rival);
     return void (await takeOverBesideSuspect(stage, { round: 'takeover-after-fault', holder: rival, rival: THIRD, suspect: victim }));
   }
-  const hasWaited = trial.phase === 'waiting';
-  const takeover = { round: hasWaited ? 'takeover-after-wait' : 'takeover-after-work', holder: victim, rival } as const;
-  const timeAfter = async (length: Millis, limit: Millis): Promise<Millis | undefined> => {
+  const cause = trial.phase === 'waiting' ? 'wait' : trial.phase === 'acquiring' ? 'holds' : 'work';
+  const takeover = { round: `takeover-after-${cause}`, holder: victim, rival } as const;
+  const length = longerThan(ttl, 1);
+  const timeAfter = async (factor: number, limit: Millis): Promise<Millis | undefined> => {
     await aftermath.reset();
-    await enterAfter(length, trial, stage);
-    if (!hasWaited) await pause(aftermath.stay(length), signal);
+    for (let holds = 0; cause === 'holds' && holds < factor * EARLIER_HOLDS; holds += 1) {
+      await aftermath.take(victim);
+      await aftermath.reset();
+    }
+    await enterAfter(factor * length, trial, stage);
+    if (cause === 'work') await pause(aftermath.stay(factor * length), signal);
     return cast.is(victim, 'inside') ? timeTakeover(stage, { ...takeover, limit }) : undefined;
   };
-  const length = longerThan(ttl, 1);
-  const first = await timeAfter(length, aftermath.patience + MOST_GROWTH * length);
+  const first = await timeAfter(1, aftermath.patience + MOST_GROWTH * length);
   if (first === undefined) return `${victim} had left before it could be killed`;
   if (first < PROMPT || first - (await timeFreshTakeover(stage, takeover)) < PROMPT) return undefined;
   await timeFreshTakeover(stage, takeover);
-  return void (await timeAfter(GROWTH * length, first + aftermath.patience));
+  return void (await timeAfter(GROWTH, first + aftermath.patience));
 };

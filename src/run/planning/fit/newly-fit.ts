@@ -1,11 +1,12 @@
-/** Tells the runs that earlier releases skipped, because they did not measure whether a lock renews. An older baseline cannot cover them. */
+/** Tells the runs that earlier releases skipped, mostly because they did not measure whether a lock renews. An older baseline cannot cover them. */
 
 import { profileOf } from '../../../model/lock-profile.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { RunPlan } from '../plan-run.ts';
 import { extendsInFault } from './needs.ts';
 
-export const needsMeasuredRenewal = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
+export const isNewlyFit = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
+  if (customLock && scenario.name === 'kill-holder') return ['cluster', 'independent', 'other'].includes(topology);
   const story = scenario.stories[topology];
   if (!customLock || !story || !extendsInFault(story)) return false;
   const { steering, renewal, hasLease, isObserved } = profileOf(customLock);

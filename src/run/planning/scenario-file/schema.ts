@@ -62,6 +62,7 @@ const role = z.strictObject({
 });
 const workload = z.strictObject({
   contenders: z.number().int().positive().default(3).describe('How many processes compete for the lock. They are called c1, c2, …'),
+  cold: z.literal(true).optional().describe('Contenders do not take a custom lock once before the run.'),
   resource: z.string().optional().describe('What is locked. Default: orders.'),
   ttl: z
     .number()
