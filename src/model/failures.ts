@@ -197,6 +197,12 @@ export const BREACHES = {
     advice: 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
     endsLock: false,
   },
+  'grant:no-room': {
+    duty: 'enter only on a grant',
+    title: 'It takes the lock although its holders leave no room',
+    advice: 'Check for other holders and add your own entry in one request, also in a retry.',
+    endsLock: false,
+  },
   'grant:out-of-turn': {
     duty: 'enter only on a grant',
     title: 'It enters while another contender is ahead of it in the queue',

@@ -1,9 +1,12 @@
 /** Each probe and race finds the bug that behaviour.py plants for it, and none in the correct lock. */
-// @module-tag long
+// @module-tag prepared
+
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';
+import { ownLock } from '../../src/cli/own-locks.fixture.ts';
 import type { Trial } from '../../src/model/trial.ts';
 
+const { there, env } = ownLock('python');
 const PROGRAM = new URL('behaviour.py', import.meta.url).pathname;
 
 const TRIALS: Readonly<Record<string, Trial>> = {
@@ -23,7 +26,7 @@ const mistakesIn = async (trials: readonly Trial[], bug: string): Promise<readon
   };
   using command = new RunningCommand(
     ['run', './probe.yaml', '--on', 'single', '--infra', 'local', '--retries', '0', '--env', `BUG=${bug}`, '--', 'python3', PROGRAM],
-    {},
+    env,
     { 'probe.yaml': JSON.stringify({ name: 'probe', stories: { single: story } }) },
   );
   const { stderr } = await command.finished;
@@ -31,10 +34,10 @@ const mistakesIn = async (trials: readonly Trial[], bug: string): Promise<readon
   return command.results.flatMap(({ mistakes, verdict }) => mistakes ?? [verdict]);
 };
 
-it.each(Object.entries(TRIALS))('finds %s', async (breach, trial) => {
+it.runIf(there).each(Object.entries(TRIALS))('finds %s', async (breach, trial) => {
   expect(await mistakesIn([trial], breach.replace(/.*:/, ''))).toContain(breach);
 });
 
-it('finds nothing in the correct lock', async () => {
+it.runIf(there)('finds nothing in the correct lock', async () => {
   expect(await mistakesIn(Object.values(TRIALS).slice(1), 'none')).toEqual(['holds']);
 });

@@ -5,14 +5,15 @@ import { lastWrite, STORE, storesOf } from '../../history/entries.ts';
 import { arrangementOf, isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
+import type { Change } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
-import { blockersOf, hasOneHolder } from '../../model/contract.ts';
-import { list, plural } from '../../model/phrases.ts';
+import { hasOneHolder } from '../../model/contract.ts';
+import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { earliestArrival, isRecordedUntil, isWatched, mayHideGrant } from './allowances.ts';
+import { enterOnlyWithRoom } from './enter-with-room.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
 import { patienceOf } from './stalls.ts';
 
@@ -121,34 +122,6 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
   };
 };
 
-/**
- * A holder of a shared key may have no entry of its own, only a share of a count. So it lacks a grant only if there was no room for it, and its attempt
- * changed nothing, unlike an earlier one of the same asker.
- */
-const withoutShare = (turn: HeldTurn, run: RunState): Accusation | undefined => {
-  const { asker, process, key, from, entered } = turn;
-  const attemptOf = (one: HeldTurn): Exchange[] => run.traffic.lockRequestsOf(process, one.from, one.entered.at);
-  const hasWritten = (one: HeldTurn): boolean => attemptOf(one).some(({ changes }) => changes.length > 0);
-  if (hasWritten(turn) || !isRecordedUntil(entered.at, run)) return undefined;
-  const present = run.entries.ofKey(key, entered.at);
-  const earlier = run.turns.held.filter((other) => other.key === key && other.entered.line < entered.line);
-  const own = earlier.filter((other) => other.asker === asker);
-  const inside = earlier.filter(({ exited }) => (exited?.line ?? NEVER) > entered.line);
-  const granted = inside.filter((other) => present.some(({ owner }) => owner === other.process));
-  const blockers = blockersOf(run.contract, turn, granted);
-  const isSeen = run.entries.stores.every((store) => run.entries.watchedSince(store, entered.at) <= from);
-  const mayOwn = present.some(({ owner = process }) => owner === process);
-  if (blockers.length === 0 || run.contract.oncePer || !isSeen || mayOwn || own.length === 0 || !own.every(hasWritten)) return undefined;
-  const last = attemptOf(turn).at(-1);
-  return {
-    name: 'grant:no-grant',
-    contenders: [asker],
-    key,
-    text: `${asker} entered beside ${list(blockers.map((one) => one.asker))}, and no server had granted it the lock.`,
-    proof: [...blockers.flatMap(enterLine), ...askLine(turn), ...(last ? [exchangeLine(last)] : []), ...enterLine(turn)],
-  };
-};
-
 /** A lock may ask for all replicas and be content with some. That is a breach only where it has cost the lock. */
 const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, exited } = turn;
@@ -185,9 +158,10 @@ const isKeyConfirmed = ({ begin, entries, turns }: RunState): boolean =>
 
 export function* enterOnlyOnGrant(run: RunState): Generator<Accusation | undefined> {
   if (!isKeyConfirmed(run)) return;
+  if (run.contract.permits || run.contract.readWrite) yield* enterOnlyWithRoom(run);
   const hasReplicas = arrangementOf(run.begin.topology)?.abilities.includes('replication');
   for (const turn of run.turns.held.filter(({ asked, key }) => asked && isWatched(key, run))) {
-    yield hasOneHolder(run.contract) ? (withoutGrant(turn, run) ?? onSiblingsGrant(turn, run)) : withoutShare(turn, run);
+    if (hasOneHolder(run.contract)) yield withoutGrant(turn, run) ?? onSiblingsGrant(turn, run);
     if (hasReplicas) yield despiteTooFewReplicas(turn, run);
   }
 }

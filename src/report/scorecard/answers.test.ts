@@ -22,7 +22,7 @@ const skip = (scenario: string, more: Partial<SkippedRun> = {}): SkippedRun => (
 const LOST = { checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUnmet: 1 } }] };
 
 it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
-  ['survives: clock-jump', 'clock-jump', [passed('clock-jump')]],
+  ['survives: clock-jump. Not run: clock-skew', 'clock-jump', [passed('clock-jump')]],
   [
     'survives: aof-restart. No proof: crash-restart. Skipped: aof-slow-disk',
     'server-restart',
@@ -47,10 +47,10 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ],
   ['cause unknown: holders overlap in lost-connection', 'holder-cut-off', [failed('lost-connection', { causeUnknown: true })]],
   [
-    'not tested: cut-off-holder needs renewal. Renew it. Passed, but too mild to tell: cut-off-briefly. Skipped: lost-connection',
+    'not tested: cut-off-holder needs renewal. Renew it. Passed, but too mild to tell: cut-off-briefly. Skipped: lost-connection, refused-holder',
     'holder-cut-off',
     [passed('cut-off-briefly')],
-    [skip('lost-connection'), skip('cut-off-holder', { hint: 'Renew it.' })],
+    [skip('lost-connection'), skip('cut-off-holder', { hint: 'Renew it.' }), skip('refused-holder')],
   ],
   ['not tested: mine needs renewal', 'failover', [passed('baseline')], [skip('mine', { asked: { question: 'failover' } })]],
   ['not tested: clock-jump proved nothing', 'clock-jump', [unproved('clock-jump')]],
@@ -64,7 +64,7 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ['not tested: needs the scenario failover with --on etcd', 'failover', [passed('baseline', { topology: 'etcd-single' })]],
   [
     'not tested: no built-in scenario asks this on Kubernetes, but a scenario file of yours can',
-    'clock-jump',
+    'failover',
     [passed('baseline', { topology: 'kubernetes' })],
   ],
 ])('%s', (words, question, runs, skipped = []) => {

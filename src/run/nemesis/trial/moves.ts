@@ -131,6 +131,11 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
       // A waiter may have to connect again.
       else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
       else await cast.until(isVictimDone, stay(MOMENT));
+      // A client that backs off may stay away for as long as its servers did.
+      if (phase === 'waiting' && typeof lasts === 'number') {
+        await Promise.all(names.map((name) => cast.leave(name)));
+        await cast.until(() => names.every((name) => cast.is(name, 'idle')), lasts);
+      }
       if (!cast.is(victim, 'inside')) return;
       await cast.leave(victim);
       await cast.until(() => cast.is(victim, 'idle'), stay(MOMENT));

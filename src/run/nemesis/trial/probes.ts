@@ -2,6 +2,8 @@
 
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
+import { millis } from '../../../model/time.ts';
+import { BACKOFF } from '../../../model/tolerances.ts';
 import { longerThan, rivalOf, THIRD, type Trial, victimOf } from '../../../model/trial.ts';
 import { SENT } from './aftermath.ts';
 import { MOMENT } from './moves.ts';
@@ -56,19 +58,19 @@ const probeNames: Probe = async (trial, stage) => {
   const [own, other] = await Promise.all([victim, THIRD].map((name) => contenders.traits?.(name)));
   if (own?.word && own.word === other?.word) return `the program calls its lock ${own.word}, whatever LOCK_KEY says`;
   const moment = aftermath.stay(2 * NEXT_POLL) / 2;
-  // One name may block the other, so no round insists that both are held at once.
-  const admitsRival = async (otherName?: 'first' | 'second'): Promise<boolean> => {
+  for (const otherName of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
     begin(otherName ? 'two-names' : 'one-name');
-    if (otherName === 'first') await aftermath.take(THIRD);
+    // A lock may need a row that was prepared for its name.
+    if (otherName === 'first' && !(await cast.take(THIRD, millis(BACKOFF)))) return `${THIRD} did not get a lock of another name`;
+    // One name may block the other, so no round insists that both are held at once.
     if (!(await cast.take(victim, moment))) await cast.leave(THIRD);
     await aftermath.take(victim);
     if (otherName === 'second') await cast.take(THIRD, moment / 2);
     await cast.leave(THIRD);
     await cast.until(() => cast.is(THIRD, 'idle'), MOMENT);
-    return cast.take(rival, moment);
-  };
-  for (const order of [undefined, 'first', 'second'] as const) if (await admitsRival(order)) return void (await aftermath.drain());
+    if (await cast.take(rival, moment)) return void (await aftermath.drain());
+  }
   await aftermath.reset();
   if (!aftermath.renews || !aftermath.expires) return undefined;
   await aftermath.take(victim);

@@ -1,0 +1,73 @@
+/** Enter only on a grant, for a semaphore or a read-write lock: names the request with which a contender entered beside too many holders. */
+
+import { storesOf } from '../../history/entries.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { HeldTurn } from '../../history/turns.ts';
+import { blockersOf } from '../../model/contract.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { list } from '../../model/phrases.ts';
+import { ASSUMED_LEASE, leastRemaining } from '../../model/tolerances.ts';
+import { isRecordedUntil, isWatched } from './allowances.ts';
+import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
+
+/**
+ * A holder may have no entry of its own, only a share of a count. So it lacks a grant only if its attempt changed nothing, unlike the earlier ones of
+ * the same asker.
+ */
+const withoutShare = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunState): Accusation | undefined => {
+  const { asker, process, key, entered } = turn;
+  const attemptOf = (one: HeldTurn): Exchange[] => run.traffic.lockRequestsOf(process, one.from, one.entered.at);
+  const hasWritten = (one: HeldTurn): boolean => attemptOf(one).some(({ changes }) => changes.length > 0);
+  if (hasWritten(turn) || run.entries.ofKey(key, entered.at).some(({ owner = process }) => owner === process)) return undefined;
+  const earlier = run.turns.held.filter((other) => other.asker === asker && other.entered.line < entered.line);
+  if (earlier.length === 0 || !earlier.every(hasWritten)) return undefined;
+  const last = attemptOf(turn).at(-1);
+  return {
+    name: 'grant:no-grant',
+    contenders: [asker],
+    key,
+    text: `${asker} entered beside ${list(blockers.map((one) => one.asker))}, and no server had granted it the lock.`,
+    proof: [...blockers.flatMap(enterLine), ...askLine(turn), ...(last ? [exchangeLine(last)] : []), ...enterLine(turn)],
+  };
+};
+
+/** One server had an entry for each of them, too young to have expired by the lock's own rule. */
+const withoutRoom = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunState): Accusation | undefined => {
+  const { asker, key, entered } = turn;
+  const holders = [...blockers, turn];
+  const entries = holders.flatMap(
+    (one) => run.entries.ofTurn(one, entered.at).findLast(({ created }) => created.earliestAt >= one.from) ?? [],
+  );
+  const isYoung = ({ from }: HeldTurn): boolean => entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
+  if (new Set(entries).size < holders.length || storesOf(entries).size > 1 || !holders.every(isYoung)) return undefined;
+  if (
+    run.servers.grantsNeeded > 1 ||
+    run.faults.between(0, entered.line).some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder)
+  )
+    return undefined;
+  return {
+    name: 'grant:no-room',
+    contenders: [asker],
+    key,
+    text: `${asker} added its entry and entered, although the server had ${blockers.length > 1 ? 'those' : 'that'} of ${list(blockers.map((one) => one.asker))}, which left no room.`,
+    proof: [...entries.map(({ created }) => changeLine(created)), ...holders.flatMap(enterLine)],
+  };
+};
+
+export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
+  let inside: HeldTurn[] = [];
+  for (const turn of run.turns.held.filter(({ asked, key, exited }) => asked && isWatched(key, run) && exited?.how !== 'left')) {
+    const { from, entered } = turn;
+    inside = [...inside.filter(({ exited }) => (exited?.line ?? NEVER) > entered.line), turn];
+    const blockers = blockersOf(
+      run.contract,
+      turn,
+      inside.filter((one) => run.entries.ofTurn(one, entered.at).length > 0),
+    );
+    const isSeen = run.entries.stores.every((store) => run.entries.watchedSince(store, entered.at) <= from);
+    if (blockers.length > 0 && isSeen && isRecordedUntil(entered.at, run))
+      yield withoutShare(turn, blockers, run) ?? withoutRoom(turn, blockers, run);
+  }
+}
