@@ -1,7 +1,7 @@
 library: django-pglocks
 report: https://github.com/Xof/django-pglocks/pull/3
 bug: The end of the `with` block does not release the advisory lock.
-causes: [residue:never-released]
+causes: [residue:never-released, residue:kept-by-connection, residue:still-held]
 on: postgresql-single
 buggy: "1.0.1"
 fixed: "1.0.2"

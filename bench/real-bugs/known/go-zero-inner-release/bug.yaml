@@ -1,7 +1,7 @@
 library: go-zero
 report: https://github.com/zeromicro/go-zero/issues/1338
 bug: The lock does not count nested holds, so the first release frees it.
-causes: [continuity:early-release]
+causes: [continuity:inner-release, continuity:early-release]
 on: single
 buggy: "v1.2.4"
 fixed: "v1.2.5"

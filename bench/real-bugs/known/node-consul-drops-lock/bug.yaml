@@ -1,7 +1,7 @@
 library: node-consul
 report: https://github.com/silas/node-consul/issues/54
 bug: A holder gives up its lock without a fault when a blocking query outlasts the TTL of its session.
-causes: [continuity:early-release]
+causes: [continuity:needless-loss, continuity:early-release]
 on: consul-single
 buggy: "0.40.0"
 controlVariants: [short-wait]

@@ -1,7 +1,7 @@
 library: Redisson
 report: https://github.com/redisson/redisson/issues/4822
 bug: An acquire that fails for lack of replicas still raises the hold count in the key.
-causes: [residue:abandoned-entry, residue:still-renewed]
+causes: [residue:failed-attempt]
 on: sentinel
 buggy: "3.19.3"
 fixed: "3.20.0"

@@ -1,7 +1,7 @@
 library: ShedLock
 report: https://github.com/lukas-krecan/ShedLock/issues/243
 bug: An acquire succeeds if the row of any other lock is free.
-causes: [grant:no-grant]
+causes: [release:other-name, grant:no-grant]
 on: postgresql-single
 buggy: "4.9.2"
 fixed: "4.9.3"

@@ -1,7 +1,7 @@
 library: tooz
 report: https://github.com/openstack/tooz/commit/6b2216e
 bug: The heartbeat outlives a failed release, and renews the keys of later holders.
-causes: [release:foreign-renewal, residue:still-renewed]
+causes: [residue:kept-alive]
 on: memcached
 buggy: "2.11.1"
 fixed: "3.0.0"
