@@ -277,19 +277,22 @@ const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault):
   }));
 
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
+  const probed = probes(lock, profile);
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return [
     ...longWait(16_000, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
-    ...probes(lock, profile),
+    // Each probe takes several leases, so only those of a holder come before the faults.
+    ...probed.filter(({ trial }) => trial.phase === 'holding'),
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
     ...(profile.ownWork === undefined ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     ...atEachRequest(SINGLE_FAULTS, lock, profile),
+    ...probed.filter(({ trial }) => trial.phase !== 'holding'),
+    ...outages(lock, profile),
     ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
     ...firstRequests(lock, profile),
     ...firstUse(lock, 'late-request'),
-    ...outages(lock, profile),
   ];
 };
 
