@@ -4,13 +4,15 @@
  */
 
 import { UsageError } from '../../model/errors.ts';
+import { FOR_EVER } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { faultsOf, hasTrials, isLongWork } from '../../model/scenario.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { CLOCK_ERROR, REACTION_TIME } from '../../model/tolerances.ts';
 import { isExtended } from '../planning/story-steps.ts';
-import { contentIn, RELEASE_LIMIT, timeLeft } from './observed-keys.ts';
+import { contentIn, RELEASE_LIMIT } from './observed-keys.ts';
 import { FIRST_COPY, type PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
+import type { Keys } from './server-inspector.ts';
 
 const HOLD_LIMIT: Millis = 300_000;
 /** What a second copy may need beside twice the time that the first one took. */
@@ -119,12 +121,16 @@ interface ShownLease {
   readonly inValue: Millis | undefined;
   /** The servers round the time that is left down to a multiple of this. */
   readonly step: Millis;
+  /** How many servers must have the key. */
+  readonly quorum: number;
 }
 
 /** Whether the present holder moves the end of its lease before that comes. No other copy may be asking. */
-export const movesItsEnd = async (bed: PreflightBed, { key, inValue, step }: ShownLease): Promise<boolean> => {
+export const movesItsEnd = async (bed: PreflightBed, { key, inValue, step, quorum }: ShownLease): Promise<boolean> => {
   const first = await bed.servers.keys();
-  const left = inValue ?? timeLeft(first, key);
+  // Independent servers get a key at different times, so a renewal must move the end beyond the latest one, and on most of them.
+  const timesLeft = (keys: Keys): Millis[] => (keys.get(key) ?? []).map(({ pttl = FOR_EVER }) => pttl).filter((pttl) => pttl >= 0);
+  const left = inValue ?? Math.max(...timesLeft(first));
   if (!Number.isFinite(left)) return false;
   const end = bed.now + nanos(left + step) + CLOCK_ERROR;
   for (const limit = Math.min(end, bed.now + nanos(LONGEST_LEASE)); bed.now < limit; ) {
@@ -132,8 +138,8 @@ export const movesItsEnd = async (bed: PreflightBed, { key, inValue, step }: Sho
     const at = bed.now;
     const now = await bed.servers.keys();
     if (contentIn(now, key) === undefined) return false;
-    const leftNow = timeLeft(now, key);
-    const hasMoved = leftNow > 0 && Number.isFinite(leftNow) && at + nanos(leftNow) > end;
+    const moved = timesLeft(now).filter((time) => time > 0 && at + nanos(time) > end).length;
+    const hasMoved = moved >= quorum;
     if (inValue === undefined ? hasMoved : contentIn(now, key) !== contentIn(first, key)) return true;
   }
   return false;

@@ -6,7 +6,7 @@ import type { Millis } from '../../model/time.ts';
 import { millis } from '../../model/time.ts';
 import { nearlyAll, SERVER_DELAY } from '../../model/tolerances.ts';
 import type { TopologyKind } from '../../model/topology.ts';
-import { can } from '../../model/topology.ts';
+import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { handTo, LONGEST_LEASE, measureEnd, movesItsEnd } from './lease-experiments.ts';
 import { mayReadValue } from './lease-in-value.ts';
@@ -61,7 +61,8 @@ export const completeLease = async (bed: PreflightBed, lock: SeenLock, shown: Le
   const known = { ...shown, ...(otherKeys.length > 0 && { otherKeys }) };
   if (hasSession) return known;
   if (ownTtl === null || ownTtl > LONGEST_LEASE) return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, name))) };
-  const renews = await movesItsEnd(bed, { key: own, inValue: leaseInValue && ownTtl, step: clientsOf(on)?.leaseStep ?? 1 });
+  const quorum = ARRANGEMENTS[on].grants === 'majority' ? Math.floor((await bed.servers.serversInUse(own)).used.length / 2) + 1 : 1;
+  const renews = await movesItsEnd(bed, { key: own, quorum, inValue: leaseInValue && ownTtl, step: clientsOf(on)?.leaseStep ?? 1 });
   // A time to live beyond the requested lease may only clean up, if rivals read the value.
   const limit = PREFLIGHT_TTL + millis(SERVER_DELAY);
   const mayCleanUp = isExclusive && !leaseInValue && ownTtl > limit && can(on, 'redis') && mayReadValue(bed.events, SECOND_COPY);
