@@ -334,4 +334,8 @@
   usage: "`NewPostgresSessionLocker`, which tries once a second here"
   rows:
     - { on: postgresql-single }
-    - { on: postgresql-single, variant: table, setting: "`NewPostgresTableLocker`, which renews a row" }
+    - on: postgresql-single
+      variant: table
+      setting: "`NewPostgresTableLocker`, which renews a row, and retries after 100 ms here"
+      examined:
+        continuity:ignored-refusal: { is: bug, section: goose-a-migration-goes-on-after-its-lock-is-lost }

@@ -16,7 +16,8 @@ func main() {
 	pool := must(sql.Open("pgx", os.Getenv("DATABASE_URL")))
 	if variant("table") {
 		locker := must(lock.NewPostgresTableLocker(
-			lock.WithTableLeaseDuration(lease), lock.WithTableHeartbeatInterval(lease/3), lock.WithTableLockTimeout(100*time.Millisecond, 300)))
+			lock.WithTableLeaseDuration(lease), lock.WithTableHeartbeatInterval(lease/3),
+			lock.WithTableLockTimeout(100*time.Millisecond, 300), lock.WithTableUnlockTimeout(100*time.Millisecond, 3)))
 		serve(func() error {
 			if err := locker.Lock(ctx, pool); err != nil {
 				return err

@@ -35,6 +35,7 @@ it.each(SERVERS)('%s: follows the commits of a lease row, and records no other d
     await other.query('begin');
     await other.query(TAKE, ['b', '1 h']);
     await other.query('rollback');
+    await other.query(TAKE, ['b', '-1 s']);
     await one.query(TAKE, ['a', '1 h']);
     await one.query("update leases set note = $1 where name = 'orders'", ['x'.repeat(1e6)]);
     await other.query("update leases set expires = now() + '2 h'");
@@ -43,6 +44,8 @@ it.each(SERVERS)('%s: follows the commits of a lease row, and records no other d
     await one.query(TAKE, ['a', '50 ms']);
     await expectChanges(
       postgres,
+      'created c2 UPDATE',
+      'expired',
       'created c1 UPDATE',
       'renewed c2 UPDATE',
       'overwritten c2 UPDATE',

@@ -26,6 +26,10 @@ it.each<readonly [string, Write, string]>([
 ])('reads %s', (_, write, changes) => expect(changesOf([0, 'c1', 'take', A, 100], write)).toBe(`created c1${changes}`));
 
 it('names no author where a row without an owner or an end may have changed hands', () => {
-  const changes = changesOf([0, 'c1', 'insert', { version: 1 }, NO_END], [9, 'c2', 'update', { version: 2 }, NO_END]);
-  expect(changes).toBe('created c1, overwritten');
+  const changes = changesOf(
+    [0, 'c1', 'insert', { version: 1 }, NO_END],
+    [5, 'c1', 'update', { version: 2 }, NO_END],
+    [9, 'c2', 'update', { version: 3 }, NO_END],
+  );
+  expect(changes).toBe('created c1, renewed c1, overwritten');
 });

@@ -26,6 +26,8 @@ export class RowChanges {
   /** The shapes of the statements that were seen to take a free row, and to renew their own. */
   readonly #acquires = new Set<string | undefined>();
   readonly #renewals = new Set<string | undefined>();
+  /** By contender: the holder that it wrote when it last took the row. */
+  readonly #names = new Map<string | undefined, string>();
   #row: RowVersion | undefined;
   #owner: string | undefined;
   #isHeld = false;
@@ -56,16 +58,21 @@ export class RowChanges {
     // A refused upsert may write the row back as it was.
     const hasEnd = Number.isFinite(row.end);
     if (before?.holder === row.holder && (hasEnd ? before.end === row.end : before.content === row.content)) return;
-    const change = this.#changeOf(before?.holder === row.holder, hasEnd, author);
-    if (change.what !== 'renewed') this.#owner = change.by;
-    else if (author.by === this.#owner && row.end >= (before?.end ?? 0)) this.#renewals.add(shape);
+    const change = this.#changeOf(row, before?.holder === row.holder, author);
+    if (!change) return;
+    if (change.what !== 'renewed') {
+      this.#owner = change.by;
+      this.#names.set(change.by, row.holder);
+    } else if (author.by === this.#owner && row.end >= (before?.end ?? 0)) this.#renewals.add(shape);
     if (change.what === 'created' && !change.resumes && row.end > now) this.#acquires.add(shape);
     this.#isHeld = true;
     this.#write({ ...change, value: row.value, ...(hasEnd && { ttl: Math.max(0, Math.round(row.end - now)) }) });
     this.passTo(now);
   }
 
-  #changeOf(hasSameHolder: boolean, hasEnd: boolean, { shape, ...origin }: Author): LockChange {
+  /** Undefined if the write leaves the lock as it was, such as a waiter's count. */
+  #changeOf({ holder, end }: RowVersion, hasSameHolder: boolean, { shape, ...origin }: Author): LockChange | undefined {
+    const hasEnd = Number.isFinite(end);
     const mayBeOwner = this.#owner === undefined || origin.by === undefined || origin.by === this.#owner;
     const isOwner = origin.by !== undefined && origin.by === this.#owner;
     if (!this.#isHeld) {
@@ -74,8 +81,11 @@ export class RowChanges {
     }
     if (!hasSameHolder) return { what: 'overwritten', ...origin };
     if (isOwner || (mayBeOwner && hasEnd)) return { what: 'renewed', ...origin };
-    // Contenders may share a name, or write none. Then only its earlier effects tell a statement that takes the row from one that prolongs it.
-    if (!this.#acquires.has(shape) && (hasEnd || this.#renewals.has(shape))) return { what: 'renewed', ...origin };
+    const isHeartbeat = this.#renewals.has(shape) && !this.#acquires.has(shape);
+    const hasOtherName = (this.#names.get(origin.by) ?? holder) !== holder;
+    if (hasOtherName) return hasEnd || isHeartbeat ? { what: 'renewed', ...origin } : undefined;
+    // Contenders may share a name, or write none. Without an end, even the statement of a heartbeat may then be a rightful takeover.
+    if (hasEnd && isHeartbeat) return { what: 'renewed', ...origin };
     return { what: 'overwritten', ...(hasEnd && origin) };
   }
 }
