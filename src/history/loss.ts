@@ -7,7 +7,7 @@ import { effectsOf } from '../model/fault-kinds.ts';
 import { processOf } from '../model/life.ts';
 import { lockNameOf } from '../model/postgres-lock.ts';
 import type { Nanos } from '../model/time.ts';
-import { CLOCK_ERROR, nearlyAll } from '../model/tolerances.ts';
+import { CLOCK_ERROR, nearlyAll, RECORDING_LAG } from '../model/tolerances.ts';
 import { type Entry, expiryOf, lastWrite, STORE, storedEndOf, storesOf } from './entries.ts';
 import { type Hold, leaseEndAt } from './grant.ts';
 import { grantedEntriesOf, lastSightingOf, tokenOf } from './held-key.ts';
@@ -41,8 +41,10 @@ interface View extends Omit<Loss, 'without' | 'promoted'> {
 
 /** The loss may precede the `enter`. A release is no loss, unless the holder was still inside. */
 export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
+  // The watch of PostgreSQL polls for an expiry. A snapshot may show it a moment sooner, but names no entry.
+  const order = ({ at, entry }: View): Nanos => (!entry && lockNameOf(hold.key) ? at + RECORDING_LAG : at);
   for (const { servers, ...view } of [...watchedViews(hold, run), ...snapshotViews(hold, run)].toSorted(
-    (one, other) => one.at - other.at,
+    (one, other) => order(one) - order(other),
   )) {
     const promoted = promotionSince(hold, view.at, run);
     const without = lacking(servers, promoted, view.line, run);

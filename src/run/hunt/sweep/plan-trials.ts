@@ -1,5 +1,6 @@
 /** Lists the trials of a sweep: every request with every fault, the most telling faults first. */
 
+import { isPostgres } from '../../../history/quorum.ts';
 import { RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
@@ -250,6 +251,12 @@ const outages = (lock: LearnedLock, { ownWork, topology }: HuntProfile): Planned
   );
 };
 
+/** After a pause, a holder's own timer may stop it before its next heartbeat. If PostgreSQL's clock ends the lease, only that heartbeat can tell it. */
+const earlyExpiry = ({ renews, expires, ttl }: LearnedLock, profile: HuntProfile): PlannedTrial[] =>
+  isPostgres(profile) && renews && expires && profile.ownWork === undefined
+    ? [planned({ phase: 'holding', fault: { kind: 'step-clock', nodes: 'all', by: ttl }, lasts: 1 }, { isAlone: true })]
+    : [];
+
 /** The lease outlasts two attempts that wait for replicas. */
 const unreplicated = ({ topology, ownWork, mayChangeTtl }: HuntProfile): PlannedTrial[] =>
   can(topology, 'replication') && can(topology, 'redis') && ownWork === undefined
@@ -282,6 +289,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
   return [
     ...longWait(16_000, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
+    ...earlyExpiry(lock, profile),
     // Each probe takes several leases, so only those of a holder come before the faults.
     ...probed.filter(({ trial }) => trial.phase === 'holding'),
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
