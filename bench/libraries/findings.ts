@@ -61,7 +61,7 @@ export const findingsOf = (row: Row, stored: FindResult): Findings => {
     statedLimits: examined('limit'),
     unexamined: finds.filter(isUnexamined),
     lacks,
-    takes: Object.entries(SCENARIO_FOR)
+    takes: Object.entries(row.hasLease === false ? {} : SCENARIO_FOR)
       .filter(
         ([name, test]) => withVerdict('holds').some(({ scenario }) => scenario === test) && !lacks.some(({ cause }) => cause === name),
       )

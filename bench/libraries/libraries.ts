@@ -19,6 +19,8 @@ const rowSchema = z.strictObject({
   variant: z.string().optional(),
   /** Replaces the worker's program, whose sources it may use. */
   program: z.string().optional(),
+  /** A lock that belongs to its connection has no lease, and passes the scenarios of the precautions without taking any. */
+  hasLease: z.literal(false).optional(),
   setting: z.string().optional(),
   /** By cause. The page names only these finds. */
   examined: z.record(z.string(), examinationSchema).default({}),

@@ -306,7 +306,7 @@
   worker: { sources: [pals_worker.py], package: PALs, with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" } }
   usage: "`with locker.lock(name)`"
   rows:
-    - { on: postgresql-single }
+    - { on: postgresql-single, hasLease: false }
 
 - name: sqlalchemy-dlock
   title: sqlalchemy-dlock
@@ -315,7 +315,7 @@
   worker: { sources: [sqlalchemy_dlock_worker.py], package: sqlalchemy-dlock, with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" } }
   usage: "`with engine.connect() as connection, create_sadlock(connection, name)`"
   rows:
-    - { on: postgresql-single }
+    - { on: postgresql-single, hasLease: false }
 
 - name: advisory-lock
   title: advisory-lock
@@ -324,7 +324,7 @@
   worker: { sources: [advisory-lock.mjs], package: advisory-lock, with: { pg: "8.23.1" } }
   usage: "`mutex.withLock(…)`"
   rows:
-    - { on: postgresql-single }
+    - { on: postgresql-single, hasLease: false }
 
 - name: goose
   title: goose
@@ -333,7 +333,7 @@
   worker: { sources: [goose.go], package: github.com/pressly/goose/v3, with: { github.com/jackc/pgx/v5: v5.13.0 } }
   usage: "`NewPostgresSessionLocker`, which tries once a second here"
   rows:
-    - { on: postgresql-single }
+    - { on: postgresql-single, hasLease: false }
     - on: postgresql-single
       variant: table
       setting: "`NewPostgresTableLocker`, which renews a row, and retries after 100 ms here"

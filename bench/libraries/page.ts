@@ -54,6 +54,7 @@ const precautionCell = (rows: readonly Findings[], name: string): string => {
   if (taking.some(isPlain)) return lacking.some(isPlain) ? `on ${code(taking.filter(isPlain).map(({ row }) => row.on))}` : 'yes';
   if (taking[0]) return `with *${taking[0].row.variant}*`;
   if (lacking.length > 0) return 'no';
+  if (rows.every(({ row }) => row.hasLease === false)) return '–';
   const scenario = SCENARIO_FOR[name as PrecautionName];
   const runs = rows.flatMap(({ results }) => results.flatMap(({ scenarios = [] }) => scenarios)).filter((run) => run.scenario === scenario);
   return runs.length > 0 ? 'not decided' : '–';
