@@ -23,6 +23,7 @@ const mistakesIn = async (trials: readonly Trial[], bug: string): Promise<readon
     workload: { contenders: 3, ttl: 2_000, hold: [0, 0], waiting: ['c1', 'c2', 'c3'], roles: { c3: { otherName: true } } },
     steps: trials.map((trial) => ({ trial })),
     coverage: { faultsMeetLiveLock: false },
+    expect: 'holds',
   };
   using command = new RunningCommand(
     ['run', './probe.yaml', '--on', 'single', '--infra', 'local', '--retries', '0', '--env', `BUG=${bug}`, '--', 'python3', PROGRAM],

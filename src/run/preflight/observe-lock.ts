@@ -245,11 +245,11 @@ const inspectFirstHold = async (
 /** A copy gets a free lock within this time. */
 const FREE_GRANT: Millis = 1_000;
 
-/** Whether the first copy has finished its release, and the second one stays out. */
+/** Whether the first copy has finished its release, and the second one stays out until the key expires. */
 const blocksRival = async (bed: PreflightBed, name: string, word: string): Promise<boolean> => {
   if (!bed.events.some((event) => event.type === 'ok' && event.f === 'release')) return false;
   await checkSecondCopyAsks(bed, name, word);
-  return (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined;
+  return (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined || hasExpired(word, await bed.servers.keyEvents());
 };
 
 /** A run must prove the finding, with a lease that is long enough to show it. */
@@ -266,7 +266,8 @@ const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTra
 /** Another key, such as a counter, may expire before the lock is released. So a key that is called like the lock comes first. */
 const keysOfRelease = async (bed: PreflightBed, word: string, held: Keys, newKeys: readonly string[]): Promise<readonly string[]> => {
   const namedKeys = newKeys.includes(word) ? await releasedKeys(bed, held, [word]) : [];
-  return namedKeys.length > 0 ? namedKeys : releasedKeys(bed, held, newKeys);
+  const otherKeys = newKeys.filter((key) => key !== word);
+  return namedKeys.length > 0 || otherKeys.length === 0 ? namedKeys : releasedKeys(bed, held, otherKeys);
 };
 
 /** The lock is not granted again before the next period, so one hold must show its traits. */

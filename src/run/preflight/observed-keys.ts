@@ -3,7 +3,7 @@ import { type LockTraits, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import { type EventOf, FOR_EVER, type HistoryEvent } from '../../model/event.ts';
-import type { Millis } from '../../model/time.ts';
+import { type Millis, nanos } from '../../model/time.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import type { LockSession } from '../../servers/server.ts';
@@ -94,7 +94,7 @@ const firstKeys = async (
   keys: readonly string[],
   condition: (now: Keys, key: string) => boolean,
 ): Promise<readonly string[]> => {
-  for (let waited = 0; waited < RELEASE_LIMIT; waited += KEY_INTERVAL) {
+  for (const end = bed.now + nanos(RELEASE_LIMIT); bed.now < end; ) {
     const now = await bed.servers.keys();
     const matching = keys.filter((key) => condition(now, key));
     if (matching.length > 0) return matching;
