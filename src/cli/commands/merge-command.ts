@@ -34,7 +34,7 @@ export const merge = async (paths: readonly string[], flags: MergeFlags, scenari
   }
   if (parts.length === 0)
     throw new UsageError(found.troubles[0] ?? `${paths.join(', ')}: no part is there`, {
-      hint: 'Each machine writes its own: run --shard 1/4 --report json=part-1.json.',
+      hint: 'Each machine writes its own: test or run with --shard 1/4 --report json=part-1.json.',
     });
   if (flags.baseline !== undefined && parts.some(({ test }) => test))
     throw new UsageError('--baseline is for parts of `run`, and these are of `test`', { hint: 'Give --require or --ignore to each part.' });
