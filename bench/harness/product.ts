@@ -27,7 +27,10 @@ export const identifyBuild = (): string => {
 };
 
 /** `./bin/check` installs servers in these folders. */
-export const env = { ...process.env, PATH: [process.env.PATH, join(homedir(), '.cache', 'redlock-chaos', 'bin'), '/usr/sbin'].join(delimiter) };
+export const env = {
+  ...process.env,
+  PATH: [process.env.PATH, join(homedir(), '.cache', 'redlock-chaos', 'bin'), '/usr/sbin'].join(delimiter),
+};
 
 export interface Invocation {
   readonly args: readonly string[];

@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { BREACHES, PRECAUTIONS, VIOLATIONS } from '../../src/model/failures.ts';
 import { recipeSchema } from '../harness/build-worker.ts';
 
-/** `known` bugs guided the work on the product. `unseen` ones were chosen apart from it. */
-export const GROUPS = ['known', 'unseen'] as const;
+/** `known` bugs guided the work on the product. The other sets were chosen apart from it. */
+export const GROUPS = ['known', 'unseen', 'unseen-2'] as const;
 
 const schema = z.strictObject({
   library: z.string(),

@@ -50,7 +50,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
 
 await exitOnError(
   programFor('real-bugs', '10m')
-    .description('A name is a bug, or the group known or unseen.')
+    .description('A name is a bug, or the group known, unseen or unseen-2.')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .option('--no-control', 'run only the buggy versions; a later command without it adds the controls')
     .action(main)

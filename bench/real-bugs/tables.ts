@@ -7,7 +7,7 @@ import { type Outcome, outcomeOf } from './outcome.ts';
 
 const MARKED = /(?<=<!-- results -->\n).*(?=<!-- end of results -->)/s;
 
-const TITLES = { known: 'Known bugs', unseen: 'Unseen bugs' } as const;
+const TITLES = { known: 'Known bugs', unseen: 'Unseen bugs, the oldest set', 'unseen-2': 'Unseen bugs, the newest set' } as const;
 
 const inWords = ({ status, results, find }: Outcome): string => {
   const [buggy] = results;

@@ -14,6 +14,7 @@ import (
 var (
 	key        = os.Getenv("LOCK_KEY")
 	lease      = time.Duration(must(strconv.Atoi(os.Getenv("LOCK_TTL_MS")))) * time.Millisecond
+	isReader   = os.Getenv("LOCK_SHARED") != ""
 	orders     = make(chan struct{})
 	hasEntered bool
 )
@@ -32,7 +33,11 @@ func work(lost <-chan struct{}) { hold(lost, nil) }
 
 func hold(lost, renewed <-chan struct{}) {
 	hasEntered = true
-	fmt.Println("enter", key)
+	if isReader {
+		fmt.Println("enter", key, "shared")
+	} else {
+		fmt.Println("enter", key)
+	}
 	for {
 		select {
 		case <-orders:

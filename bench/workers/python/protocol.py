@@ -9,6 +9,7 @@ import traceback
 KEY = os.environ["LOCK_KEY"]
 LEASE = int(os.environ["LOCK_TTL_MS"]) / 1000
 WHOLE_SECONDS = max(1, round(LEASE))
+IS_READER = bool(os.environ.get("LOCK_SHARED"))
 VARIANTS = sys.argv[1:]
 
 _output = threading.Lock()
@@ -40,7 +41,7 @@ def _end_turn():
 def work():
     """The critical section."""
     global _state
-    _say("holding", "enter " + KEY)
+    _say("holding", "enter " + KEY + (" shared" if IS_READER else ""))
     _await_order()
     with _output:
         _state = "done"

@@ -1,4 +1,4 @@
-"""tooz's lock on memcached. The coordinator's heartbeat renews it."""
+"""tooz's lock on Redis or memcached. The coordinator's heartbeat renews it."""
 import os
 from urllib.parse import urlencode
 
@@ -11,7 +11,8 @@ def turn():
         work()
 
 
+server = os.environ.get("REDIS_URL") or "memcached://" + os.environ["MEMCACHED"]
 timeouts = urlencode(dict.fromkeys(["timeout", "lock_timeout", "membership_timeout"], WHOLE_SECONDS))
-coordinator = tooz.coordination.get_coordinator(f"memcached://{os.environ['MEMCACHED']}?{timeouts}", os.environ["CONTENDER"].encode())
+coordinator = tooz.coordination.get_coordinator(f"{server}?{timeouts}", os.environ["CONTENDER"].encode())
 coordinator.start(start_heart=True)
 serve(turn)

@@ -1,0 +1,30 @@
+// The RWMutex of etcd's recipes, with a session for each turn.
+package main
+
+import (
+	"os"
+	"strings"
+
+	recipe "go.etcd.io/etcd/client/v3/experimental/recipes"
+)
+
+func main() {
+	client := must(newClient(config{Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ",")}))
+	serve(func() error {
+		session, err := newSession(client, withTTL(int(lease.Seconds())))
+		if err != nil {
+			return err
+		}
+		defer session.Close()
+		mutex := recipe.NewRWMutex(session, key)
+		acquire, release := mutex.Lock, mutex.Unlock
+		if isReader {
+			acquire, release = mutex.RLock, mutex.RUnlock
+		}
+		if err := acquire(); err != nil {
+			return err
+		}
+		work(nil)
+		return release()
+	})
+}
