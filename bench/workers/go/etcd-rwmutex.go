@@ -9,6 +9,7 @@ import (
 )
 
 func main() {
+	isReader = os.Getenv("LOCK_SHARED") != ""
 	client := must(newClient(config{Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ",")}))
 	serve(func() error {
 		session, err := newSession(client, withTTL(int(lease.Seconds())))

@@ -14,9 +14,10 @@ import (
 var (
 	key        = os.Getenv("LOCK_KEY")
 	lease      = time.Duration(must(strconv.Atoi(os.Getenv("LOCK_TTL_MS")))) * time.Millisecond
-	isReader   = os.Getenv("LOCK_SHARED") != ""
 	orders     = make(chan struct{})
 	hasEntered bool
+	// Only a read-write lock may set this: a program that says `shared` is tested as one.
+	isReader bool
 )
 
 func must[T any](value T, err error) T {

@@ -13,7 +13,7 @@ def on_state(state):
 def read_or_write():
     recipe = client.ReadLock if IS_READER else client.WriteLock
     with recipe("/" + KEY, os.environ["CONTENDER"]):
-        work()
+        work(shared=IS_READER)
 
 
 def use_permit():

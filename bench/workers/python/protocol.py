@@ -38,10 +38,10 @@ def _end_turn():
         print("refused " + KEY, flush=True)
 
 
-def work():
+def work(shared=False):
     """The critical section."""
     global _state
-    _say("holding", "enter " + KEY + (" shared" if IS_READER else ""))
+    _say("holding", "enter " + KEY + (" shared" if shared else ""))
     _await_order()
     with _output:
         _state = "done"
