@@ -47,12 +47,14 @@ it('starts one more task each time the machine has room, up to the limit', async
   expect(await answering('idle')).toBe('abcde');
 });
 
-it('lets admitted runs take turns with the waiting tasks', async () => {
+it('lets an admitted run go first, and leaves a place to the waiting tasks', async () => {
   const { scheduler, after, ending } = schedule(2, 2, FIVE);
   const admitted = scheduler.admit();
-  expect([await ending('a'), await ending('b')]).toEqual(['bc', 'c']);
-  const place = await admitted;
-  expect(await after(() => place[Symbol.dispose]())).toBe('cd');
+  expect(await ending('a')).toBe('b');
+  const [place, second] = [await admitted, scheduler.admit()];
+  expect([await ending('b'), await after(() => place[Symbol.dispose]())]).toEqual(['c', 'c']);
+  (await second)[Symbol.dispose]();
+  expect(await after()).toBe('cd');
 });
 
 it('keeps only the least number of tasks running on a busy machine', async () => {

@@ -24,6 +24,7 @@ export class Scheduler {
   readonly #running = new Set<Pick<Task, 'alone'>>();
   readonly #failure = new AbortController();
   #probe = new AbortController();
+  #admitted = 0;
 
   constructor(jobs: Limits, measure = measureLoad) {
     this.#jobs = jobs;
@@ -48,15 +49,18 @@ export class Scheduler {
     this.signal.throwIfAborted();
   }
 
-  /** A place for a run that was not known beforehand. Such runs take turns with the waiting tasks, and go before a task that runs alone. */
+  /** A place for a run that was not known beforehand. Such runs are long, so they get up to two thirds of the places, and short tasks fill the end. */
   readonly admit = async (): Promise<Disposable> => {
     const task = { alone: false };
     await new Promise<void>((start) => {
-      this.#waiting.splice(this.#waiting[0]?.task.alone ? 0 : 1, 0, { task, start });
+      const isNext = this.#waiting[0]?.task.alone || 3 * (this.#admitted + 1) <= 2 * this.#running.size;
+      this.#waiting.splice(isNext ? 0 : 1, 0, { task, start });
       this.#startNext();
     });
+    this.#admitted += 1;
     return {
       [Symbol.dispose]: () => {
+        this.#admitted -= 1;
         this.#running.delete(task);
         this.#startNext();
       },
