@@ -61,6 +61,13 @@ export class Facts {
     return this.#renews;
   }
 
+  /** The servers that a fault had killed, and not yet started again. */
+  downAt(moment: Nanos): string[] {
+    return this.faults.flatMap(({ kind, injectAt, healAt, nodes }) =>
+      effectsOf(kind).losesKeys && injectAt < moment && moment < healAt ? nodes : [],
+    );
+  }
+
   /** A fault of servers that began or ended between `from` and `to`. In a handover, the old primary stops at a moment that no line records. */
   changeOfServers(from: Nanos, to: Nanos): FaultSpan | undefined {
     const isWithin = (at: Nanos): boolean => at >= from && at <= to;

@@ -15,6 +15,14 @@ const isOwnMistake = (cause: Cause): boolean =>
     ? cause.earlier.nodes.size === 0 || cause.later.nodes.size === 0
     : OWN_MISTAKES.includes(cause.kind) || reconnectionIn(cause) !== undefined;
 
+/** No server ran at both grants, so one of them had no majority. */
+const lacksQuorum = (cause: Cause, facts: Facts): boolean => {
+  if (cause.kind !== 'server-killed') return false;
+  const { nodes } = facts.run.servers;
+  const [before, after] = [facts.downAt(cause.earlier.grant.okAt), facts.downAt(cause.later.grant.okAt)];
+  return nodes.every((node) => before.includes(node) !== after.includes(node)) && before.length > 0 && after.length > 0;
+};
+
 /** The servers saw the first holder's entry expire, so its lease was shorter than its key's time to live suggested. */
 const hasExpired = (cause: Cause): boolean =>
   cause.kind === 'key-removed'
@@ -39,7 +47,11 @@ const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run: 
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
   if (finding.breach) return true;
   if (isDiagnosed(finding))
-    return isOwnMistake(finding.cause) || (disturbancesBefore(finding, facts).length === 0 && !hasExpired(finding.cause));
+    return (
+      isOwnMistake(finding.cause) ||
+      lacksQuorum(finding.cause, facts) ||
+      (disturbancesBefore(finding, facts).length === 0 && !hasExpired(finding.cause))
+    );
   switch (finding.check) {
     // These checks observe the mistake itself.
     case 'grant':

@@ -12,9 +12,6 @@ import type { PassFacts } from './pass-facts.ts';
 
 const killsOf = ({ faults }: Facts): readonly FaultSpan[] => faults.filter(({ kind }) => effectsOf(kind).losesKeys);
 
-const downAt = (moment: Nanos, facts: Facts): string[] =>
-  killsOf(facts).flatMap(({ injectAt, healAt, nodes }) => (injectAt < moment && moment < healAt ? nodes : []));
-
 /** Why a holder that was not paused had lost its lock by `until`. */
 export const describeUnseenOverrun = ({ contender, okAt }: Grant, until: Nanos, facts: Facts): string => {
   const { session } = facts.run.begin;
@@ -29,7 +26,7 @@ export const describeUnseenOverrun = ({ contender, okAt }: Grant, until: Nanos, 
 export const describeKill = (kill: FaultSpan, earlier: Grant, later: Grant, { facts, at }: Narrator): string[] => {
   const { session } = facts.run.lock;
   const { contender } = earlier;
-  const [downBefore, downAfter] = [downAt(earlier.okAt, facts), downAt(later.okAt, facts)];
+  const [downBefore, downAfter] = [facts.downAt(earlier.okAt), facts.downAt(later.okAt)];
   const running = facts.run.servers.nodes.filter((node) => !downAfter.includes(node));
   const wentDown = `${list(kill.nodes)} went down ${at(kill.injectAt)}`;
   if (running.length === 0) return [`${wentDown}.`];
@@ -62,7 +59,7 @@ export const survivedKills = ({ stepsWithHolder, refusals }: PassFacts, facts: F
   if (withHolder.length + refused.length === 0) return undefined;
   return {
     withHolder: withHolder.map(({ nodes }) => nodes),
-    grantedAlone: withHolder.flatMap(({ injectAt, nodes }) => (others > 0 && downAt(injectAt, facts).length === others ? nodes : [])),
+    grantedAlone: withHolder.flatMap(({ injectAt, nodes }) => (others > 0 && facts.downAt(injectAt).length === others ? nodes : [])),
     refusedAlone: refused.flatMap(({ nodes }) => nodes),
   };
 };

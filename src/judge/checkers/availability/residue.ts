@@ -113,7 +113,7 @@ export class Residue implements Checker {
     const done = this.#keyOwners.doneWith(key, value);
     if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) return undefined;
     // A request that timed out in the tap may have arrived after its release.
-    if (this.#run.pauses.starvedTap(done.since, from)) return undefined;
+    if (this.#run.pauses.starvedTap(done.since, from) || this.#lackedLeader(done.at)) return undefined;
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
       const isRenewed = this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + CLEANUP_TIME;
@@ -122,6 +122,14 @@ export class Residue implements Checker {
     }
     const stays = pttl === undefined ? 'until its lease ends' : pttl === FOR_EVER ? 'for ever' : `for another ${pttl} ms`;
     return `${key} was still on ${node} ${Math.round((from - done.at) / 1e6)} ms after its owner was done with it, and stays ${stays}: ${this.#keyOwners.ownerInWords(key, value)}.`;
+  }
+
+  /** Servers that decide together answer a release with an error while they elect a leader. On a busy machine that needs no fault. */
+  #lackedLeader(doneAt: Nanos): boolean {
+    const { begin, servers, traffic } = this.#run;
+    const gotError = (process: string): boolean =>
+      traffic.lockRequestsOf(process, doneAt - CLEANUP_TIME, doneAt).some(({ reply }) => reply?.error);
+    return servers.isReplicatedQuorum && begin.contenders.some(gotError);
   }
 
   /** A key that a node kept because of a fault is not the lock's residue. Replicas copy a primary, so there a fault of one node concerns all. */

@@ -7,7 +7,7 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
+import { BUSY_DELAY, leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 
 /**
@@ -37,6 +37,17 @@ const hasRunOut = (hold: Hold, later: Hold, { lock, faults, begin }: RunState): 
 /** `timeout` was learnt from the next holder, who may ask seldom. The real lease is taken to be at least half as long. */
 export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > leastRemaining(timeout);
 
+/** The tap held this contender's traffic back for most of a lease, until just before its entry. Its grant may be older than that. */
+const mayBeLateGrant = ({ contender, enterAt }: Hold, timeout: Nanos, run: RunState): boolean =>
+  faultsHoldingUp(processOf(contender), run).some(
+    ({ kind, injectAt, healAt }) =>
+      effectsOf(kind).atRequest &&
+      effectsOf(kind).cutsLinks &&
+      healAt <= enterAt &&
+      enterAt - healAt < BUSY_DELAY &&
+      mayHaveExpired(healAt - injectAt, timeout),
+  );
+
 /** On unknown servers, the lock may have ended if its holder was held up, or worked for long without renewing it. */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
@@ -54,6 +65,6 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     run.pauses.longest(earlierCopy, ...inside),
     run.pauses.longest(laterCopy, later.enterAt - timeout, later.enterAt),
   );
-  if (paused > renewalInterval(timeout)) return 'undetermined';
+  if (paused > renewalInterval(timeout) || mayBeLateGrant(later, timeout, run)) return 'undetermined';
   return !renews && later.enterAt - earlier.enterAt > earliestExpiry ? 'overrun' : 'split-brain';
 };
