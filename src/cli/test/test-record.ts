@@ -20,6 +20,9 @@ import type { Cell } from '../selection/selection.ts';
 import { pairOf } from '../selection/unfit-pairs.ts';
 import type { TestFlags } from '../test-options.ts';
 
+/** A run that the end of the command has cut short counts only if it shows a bug. */
+const isSpoiled = (result: RunResult): boolean => result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
+
 export class TestRecord {
   readonly #rules: Pick<TestFacts, 'required' | 'ignored'>;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
@@ -30,6 +33,8 @@ export class TestRecord {
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
+  /** Their trials count as left. */
+  #spoiledFinds = 0;
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor({ require: required = [], ignore: ignored = [] }: TestFlags, context: Pick<CommandContext, 'record' | 'clock' | 'say'>) {
@@ -46,10 +51,10 @@ export class TestRecord {
     return { status, words: failureClass ? LABELS[failureClass] : word.toLowerCase() };
   };
 
-  /** `isStopping`: the command is ending. A run that this has cut short counts only if it shows a bug. */
+  /** `isStopping`: the command is ending. */
   addRun(cell: Cell, result: RunResult, isStopping: boolean): void {
     const { record } = this.#context;
-    if (isStopping && result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug') return;
+    if (isStopping && isSpoiled(result)) return;
     this.#finished.add(cell);
     if (isUnfit(result)) {
       record.skip([{ ...pairOf(cell), error: new UsageError(result.failure ?? 'refused') }]);
@@ -60,7 +65,11 @@ export class TestRecord {
   }
 
   /** A find becomes a run like the others, under the question that its fault asks. */
-  addFind({ story, result, isShrunk }: Find): void {
+  addFind({ story, result, isShrunk, isCutShort }: Find): void {
+    if (isCutShort && isSpoiled(result)) {
+      this.#spoiledFinds += 1;
+      return;
+    }
     const step = story.steps.at(-1);
     const asked = isShrunk && step && 'trial' in step && askedByTrial(step.trial);
     const run = { ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) };
@@ -86,7 +95,7 @@ export class TestRecord {
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? ['the scenarios'],
       isOutOfTime,
-      sweep: this.#sweep,
+      sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#spoiledFinds) },
     };
     return { ...made, runs: [...runs, ...this.#finds.values()], test };
   }

@@ -8,7 +8,7 @@ import type { HeldTurn } from '../../history/turns.ts';
 import { blockersOf } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { list } from '../../model/phrases.ts';
-import { ASSUMED_LEASE, leastRemaining } from '../../model/tolerances.ts';
+import { ASSUMED_LEASE, leastRemaining, RECORDING_LAG } from '../../model/tolerances.ts';
 import { isRecordedUntil, isWatched } from './allowances.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
 
@@ -56,6 +56,30 @@ const withoutRoom = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunStat
   };
 };
 
+/** Its entry ended with its session, and holders had left no room for as long as it existed. So no late grant explains the entry. */
+const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined => {
+  const { asker, key, from, entered } = turn;
+  const place = run.entries.ofTurn(turn, from, entered.at + RECORDING_LAG).at(-1);
+  if (!place?.ended || !place.created.ephemeral || place.from < from || place.to >= entered.at) return undefined;
+  const stayed = (one: HeldTurn): boolean =>
+    one.entered.at < place.from && run.entries.ofTurn(one, one.entered.at).some(({ to }) => to > place.to);
+  if (
+    blockersOf(
+      run.contract,
+      turn,
+      run.turns.held.filter((one) => one.to > place.to && stayed(one)),
+    ).length === 0
+  )
+    return undefined;
+  return {
+    name: 'grant:lost-place',
+    contenders: [asker],
+    key,
+    text: `${asker} entered after its place in the queue was gone.`,
+    proof: [...askLine(turn), changeLine(place.created), changeLine(place.ended, `${asker}'s place is gone`), ...enterLine(turn)],
+  };
+};
+
 export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
   let inside: HeldTurn[] = [];
   for (const turn of run.turns.held.filter(({ asked, key, exited }) => asked && isWatched(key, run) && exited?.how !== 'left')) {
@@ -68,6 +92,6 @@ export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefi
     );
     const isSeen = run.entries.stores.every((store) => run.entries.watchedSince(store, entered.at) <= from);
     if (blockers.length > 0 && isSeen && isRecordedUntil(entered.at, run))
-      yield withoutShare(turn, blockers, run) ?? withoutRoom(turn, blockers, run);
+      yield afterLostPlace(turn, run) ?? withoutShare(turn, blockers, run) ?? withoutRoom(turn, blockers, run);
   }
 }

@@ -55,7 +55,9 @@ export class Repeats {
       if (!result && signal.aborted) return false;
       const hit = result && (await shows(result, story)) ? result : undefined;
       const score = this.scoreOf(story);
-      this.#scores.set(story, { story, result: hit ?? score.result, count: score.count + (hit ? 1 : 0), runs: score.runs + 1 });
+      // A run that was cut short makes a poorer proof than an earlier one.
+      const proof = hit && (hit.failure === undefined || score.count === 0) ? hit : score.result;
+      this.#scores.set(story, { story, result: proof, count: score.count + (hit ? 1 : 0), runs: score.runs + 1 });
       if (result && !hit) runner.discard(result);
       if (hit) failed += 1;
       else passed += 1;

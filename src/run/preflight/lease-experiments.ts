@@ -8,7 +8,7 @@ import { FOR_EVER } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { faultsOf, hasTrials, isLongWork } from '../../model/scenario.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
-import { CLOCK_ERROR, REACTION_TIME } from '../../model/tolerances.ts';
+import { CLOCK_ERROR, leastRemaining, REACTION_TIME } from '../../model/tolerances.ts';
 import { isExtended } from '../planning/story-steps.ts';
 import { contentIn, RELEASE_LIMIT } from './observed-keys.ts';
 import { FIRST_COPY, type PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
@@ -71,7 +71,15 @@ interface Experiment {
 
 const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
   const refused = events.findLast((event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME);
-  return { by: 'lease', least: Math.max(0, millis((refused?.at ?? from) - from)), most: millis(to - from) } as const;
+  // A rival may sleep for a whole lease, and then replace the entry. That entry had not ended with its holder.
+  const isReplaced = events.some(
+    (event) => event.type === 'change' && event.what === 'overwritten' && event.by === rival && event.at > from,
+  );
+  return {
+    by: 'lease',
+    least: millis(Math.max(isReplaced ? leastRemaining(to - from) : 0, (refused?.at ?? from) - from)),
+    most: millis(to - from),
+  } as const;
 };
 
 /** Both copies must be running, and neither may be waiting for the lock. @throws UsageError if a free lock is not granted */
@@ -94,6 +102,7 @@ export const measureEnd = async (bed: PreflightBed, { name, askedTtl, limit, isS
   await contenders.kill(FIRST_COPY, 'the preflight killed it');
   const takenAt = await entryOf(bed, 'the lock of a killed holder to end', SECOND_COPY, limit);
   if (takenAt === undefined) return { by: 'nothing' };
+  if (isSeen) await bed.rest(LOOK_INTERVAL); // the watch reports a change a moment after its reply
   const afterDeath = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
   // A rival that asks seldom enters late, but is never refused late.
   const endsWithHolder = isSeen ? afterDeath.least < AT_ONCE : millis(takenAt - killedAt) < AT_ONCE;

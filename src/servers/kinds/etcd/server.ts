@@ -26,11 +26,15 @@ export const ETCD_API: MetricsApi = {
   probeCounters: ['grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}'],
 };
 
+/** The key of one attempt: a time or a UUID below the lock's name, where a read-write lock also puts its role. */
+const ATTEMPT = /(?<=.)(?:\/(?:read|write)\w*)?\/(?:\d{13,}|[\da-f]{8}(?:-?[\da-f]{4}){6})$/i;
+
 /** The name of the lock. Keys of a queue end with a lease id, in hexadecimal (etcd's own recipe) or decimal. */
 const lockOf = ({ key, lease = '' }: EtcdKeyValue): string => {
   const name = fromBase64(key);
   const place = name.slice(name.lastIndexOf('/') + 1);
-  return lease !== '' && [lease, BigInt(lease).toString(16)].includes(place) ? name.slice(0, -place.length - 1) : name;
+  if (lease === '') return name;
+  return [lease, BigInt(lease).toString(16)].includes(place) ? name.slice(0, -place.length - 1) : name.replace(ATTEMPT, '');
 };
 
 interface EtcdKeyValue {
