@@ -51,6 +51,8 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const write = lastWrite(entry, change.at);
   // A table may also be cleared of old rows in the background.
   if (!isAcquiring) return isRecord(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG;
+  // A semaphore may keep its free permits in a list, which goes with the last one that is taken.
+  if (run.contract.permits && entry.created.adds && entry.created.entry === undefined) return true;
   return run.faults.movedClockFor(change.by ?? '', write.at, change.at) || change.at - write.earliestAt > earliestEndOf(entry, write, run);
 };
 
