@@ -5,6 +5,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { can } from '../../model/topology.ts';
+import { figureIn } from '../../model/verdict.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
@@ -43,7 +44,7 @@ const withOneRedis = async (
   const result = await runner.run({ story, seed: 'fit', signal: deadline.signal }).catch((error: unknown) => {
     if (!(error instanceof RedlockChaosError)) throw error;
   });
-  const grants = result?.checks.find(({ name }) => name === 'coverage')?.values['grants'];
+  const grants = result && figureIn(result.checks, ['coverage', 'grants']);
   if (result?.failure === undefined && Number(grants) > 0) return widened;
   say('The lock does not run on one Redis, so the scenarios that need one are left out. To get them, let it fall back on REDIS_URL.');
   return lock;

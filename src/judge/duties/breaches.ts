@@ -41,7 +41,7 @@ const recordedDuties = (run: RunState): Duty[] => {
 };
 
 /**
- * One bug is told once, by the rule that comes closest to its cause. A mix-up of names also looks like a theft, and a delayed takeover like a
+ * Each bug is reported once, by the rule that comes closest to its cause. A mix-up of names also looks like a theft, and a delayed takeover like a
  * stall. What a healthy holder does counts only where the record names no request.
  */
 export const breachesIn = (run: RunState): Finding[] => {

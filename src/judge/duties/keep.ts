@@ -38,7 +38,7 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   const { asker, process, key, entered, exited } = turn;
   if (change.what !== 'deleted' || change.by !== process || change.earliestAt < entered.at || exited?.how === 'left') return undefined;
   // A lock may give its key up when it cannot renew it, if it tells its holder at once.
-  // Without a fault it has no reason to. A holder that hears of a renewal after that, or finishes its work, was not told.
+  // Without a fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder got no signal.
   const isUnprovoked = turn.asked && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
   const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
   const reaction = isMisled ? OUTPUT_DELAY : RECORDING_LAG + (isUnprovoked && exited?.how === 'done' ? 0 : REACTION_TIME);

@@ -138,8 +138,8 @@ export class MutualExclusion implements Checker {
           return 'it is so short that a late line could explain it';
         if (holds.some(hasDied)) return 'it lies between the last certain moment of a dead holder and its recorded death';
         return this.#run.lock.evidence === 'self-driven'
-          ? 'one of them had left by itself, nobody knows when. Let the work call $WORK_URL/KEY, which shows its end'
-          : 'one of them had left by itself, nobody knows when. Let the program print `lost` and wait for its line';
+          ? 'one of them had left by itself at an unknown time. Let the work call $WORK_URL/KEY, which shows its end'
+          : 'one of them had left by itself at an unknown time. Let the program print `lost` and wait for its line';
       case 'undetermined':
         return 'the history does not show exactly when the lock was granted, or when its lease ended. If no fault explains that, check that the lock takes no error for a grant';
       case 'overrun':

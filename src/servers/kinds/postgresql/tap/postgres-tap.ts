@@ -20,7 +20,7 @@ const topicAmong = (locks: readonly LockName[]): ((statement: Statement) => Topi
   };
 };
 
-/** Rows without a unique index cannot be told apart. Behind PgBouncer, a session belongs to no contender. */
+/** A row without a unique index cannot be identified. Behind PgBouncer, a session belongs to no contender. */
 const canWatch = (lock: LockName, { role }: TappedServer): boolean => lock.id !== '' && !(role === 'pooled' && belongsToSession(lock));
 
 export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) => {
