@@ -9,7 +9,7 @@ import type { RunOutput } from '../output/run-output.ts';
 import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import type { Cell } from '../selection/selection.ts';
-import { pairOf, type UnfitPair } from '../selection/unfit-pairs.ts';
+import { pairOf, type UnfitPair, unfitPairOf } from '../selection/unfit-pairs.ts';
 import { withinBudget } from '../selection/within-budget.ts';
 import type { PreparedRuns } from './prepare-runs.ts';
 import type { CommandContext } from './run-context.ts';
@@ -46,7 +46,7 @@ export const makeRuns = async (
   const onResult: TrialOptions['onResult'] = async (cell, trial, result) => {
     unrun.delete(cell);
     if (isUnfit(result)) {
-      unfit.set(cell, { ...pairOf(cell), error: new UsageError(result.failure ?? 'refused') });
+      unfit.set(cell, unfitPairOf(cell, result));
       needed.delete(cell);
       return;
     }

@@ -7,6 +7,7 @@ import { askedBy } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
+import type { RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../../report/report.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 
@@ -23,6 +24,12 @@ export interface UnfitPair extends Pair {
   /** Replaces `error` if the pair ends the command. It lists all wrong names in the scenario's file. */
   readonly fileError?: RedlockChaosError | undefined;
 }
+
+/** For a run that has shown that its story does not fit the lock. */
+export const unfitPairOf = (cell: { readonly plan: RunPlan }, { failure = 'refused' }: RunResult): UnfitPair => ({
+  ...pairOf(cell),
+  error: new UsageError(failure),
+});
 
 export const skippedRunOf = ({ scenario: { name, stories }, lock, error: { message, hint } }: UnfitPair): SkippedRun => {
   const [asked] = TOPOLOGY_KINDS.flatMap((topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? []);

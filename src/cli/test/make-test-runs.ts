@@ -53,6 +53,7 @@ export const makeTestRuns = async (
       stages: ['single'],
       ignored: [],
       proved: record.bugs,
+      accepted: record.rules.ignored,
       tally: NOTHING_TRIED,
       onProgress: ({ begun, trials }) => line.doing(`fault ${begun} of ${trials}`),
       onTally: (tally) => record.setSweep(tally),

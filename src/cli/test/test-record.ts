@@ -2,7 +2,6 @@
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
-import { UsageError } from '../../model/errors.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
 import { SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
@@ -17,14 +16,14 @@ import type { HuntTally } from '../../run/hunt/tally.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import type { Cell } from '../selection/selection.ts';
-import { pairOf } from '../selection/unfit-pairs.ts';
+import { unfitPairOf } from '../selection/unfit-pairs.ts';
 import type { TestFlags } from '../test-options.ts';
 
 /** A run that the end of the command has cut short counts only if it shows a bug. */
 const isSpoiled = (result: RunResult): boolean => result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
 
 export class TestRecord {
-  readonly #rules: Pick<TestFacts, 'required' | 'ignored'>;
+  readonly rules: Pick<TestFacts, 'required' | 'ignored'>;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   /** Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
@@ -38,7 +37,7 @@ export class TestRecord {
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor({ require: required = [], ignore: ignored = [] }: TestFlags, context: Pick<CommandContext, 'record' | 'clock' | 'say'>) {
-    this.#rules = { required, ignored };
+    this.rules = { required, ignored };
     this.#context = context;
   }
 
@@ -47,7 +46,7 @@ export class TestRecord {
   }
 
   readonly outcomeOf = (result: RunResult): RunOutcome => {
-    const { failureClass, word, status } = inTest(scoredRun(result, 0), this.#rules);
+    const { failureClass, word, status } = inTest(scoredRun(result, 0), this.rules);
     return { status, words: failureClass ? LABELS[failureClass] : word.toLowerCase() };
   };
 
@@ -57,7 +56,7 @@ export class TestRecord {
     if (isStopping && isSpoiled(result)) return;
     this.#finished.add(cell);
     if (isUnfit(result)) {
-      record.skip([{ ...pairOf(cell), error: new UsageError(result.failure ?? 'refused') }]);
+      record.skip([unfitPairOf(cell, result)]);
       return;
     }
     record.add(result, this.#cells?.indexOf(cell) ?? 0);
@@ -91,7 +90,7 @@ export class TestRecord {
     const { runs, ...made } = this.#context.record.runs;
     const namesOf = (fits: (cell: Cell) => boolean) => this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
-      ...this.#rules,
+      ...this.rules,
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? ['the scenarios'],
       isOutOfTime,

@@ -63,9 +63,12 @@ const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause):
     ? isStandstill
     : (effect.name === 'split-brain' || effect.name === 'lost-update') && (BREACHES[breach].endsLock || name === 'false-grant'));
 
-/** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group, or for one that explains it. */
-export const isReported = (cause: HuntCause, ids: ReadonlySet<string>): boolean =>
-  CAUSES.some((other) => ids.has(idOf(other)) && (cause.breach ? other === cause : other.name === cause.name || explains(other, cause)));
+/** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group, or for one that explains it, unless that is `accepted`. */
+export const isReported = (cause: HuntCause, ids: ReadonlySet<string>, accepted: readonly string[] = []): boolean => {
+  const accountsForIt = (other: HuntCause): boolean =>
+    !accepted.includes(idOf(other)) && (other.name === cause.name || explains(other, cause));
+  return CAUSES.some((other) => ids.has(idOf(other)) && (other === cause || (!cause.breach && accountsForIt(other))));
+};
 
 /** The first finding of a run that shows the cause. */
 export const findingOf = (cause: HuntCause, { checks }: RunResult): Finding | undefined =>

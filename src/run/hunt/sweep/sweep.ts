@@ -34,6 +34,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly admit: Admit;
   /** The names of bugs that other runs of the command have proved so far. */
   readonly proved?: ReadonlySet<string>;
+  /** Bugs that are reported, but fail nothing. They explain no other failure, which could be a second bug. */
+  readonly accepted?: readonly string[];
   readonly clock: Clock;
   readonly onProgress: (progress: SweepProgress) => void;
   readonly onFind: (find: Find) => Promise<void>;
@@ -139,8 +141,8 @@ export class Sweep {
 
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
   async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
-    const { signal, seed, onFind, runner, profile, ignored, proved = [] } = this.#options;
-    if (isAmong(cause, new Set(ignored)) || isReported(cause, new Set([...this.#known, ...proved]))) return true;
+    const { signal, seed, onFind, runner, profile, ignored, proved = [], accepted } = this.#options;
+    if (isAmong(cause, new Set(ignored)) || isReported(cause, new Set([...this.#known, ...proved]), accepted)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
     const tries = profile.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;
