@@ -13,7 +13,7 @@ import { plural } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { earliestArrival, isRecordedUntil, isWatched, mayHideGrant } from './allowances.ts';
-import { enterOnlyWithRoom } from './enter-with-room.ts';
+import { enterOnlyWithRoom, lostPlace } from './enter-with-room.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
 import { patienceOf } from './stalls.ts';
 
@@ -74,13 +74,7 @@ const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => 
     };
   const place = own.at(-1);
   const ahead = place && predecessorOf(place, run);
-  if (place?.ended && place.to < entered.at)
-    return {
-      ...accused,
-      name: 'grant:lost-place',
-      text: `${asker} entered after its place in the queue was gone.`,
-      proof: [...lines, changeLine(place.created), changeLine(place.ended, `${asker}'s place is gone`)],
-    };
+  if (place?.ended && place.to < entered.at) return { ...accused, ...lostPlace(turn, place.created, place.ended, lines) };
   if (place && ahead)
     return {
       ...accused,

@@ -3,7 +3,7 @@
 import { storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Exchange } from '../../history/traffic.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { blockersOf } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -56,28 +56,24 @@ const withoutRoom = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunStat
   };
 };
 
+export const lostPlace = ({ asker, key }: HeldTurn, created: Change, ended: Change, lines: Accusation['proof']): Accusation => ({
+  name: 'grant:lost-place',
+  contenders: [asker],
+  key,
+  text: `${asker} entered after its place in the queue was gone.`,
+  proof: [...lines, changeLine(created), changeLine(ended, `${asker}'s place is gone`)],
+});
+
 /** Its entry ended with its session, and holders had left no room for as long as it existed. So no late grant explains the entry. */
 const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined => {
-  const { asker, key, from, entered } = turn;
+  const { from, entered } = turn;
   const place = run.entries.ofTurn(turn, from, entered.at + RECORDING_LAG).at(-1);
   if (!place?.ended || !place.created.ephemeral || place.from < from || place.to >= entered.at) return undefined;
   const stayed = (one: HeldTurn): boolean =>
     one.entered.at < place.from && run.entries.ofTurn(one, one.entered.at).some(({ to }) => to > place.to);
-  if (
-    blockersOf(
-      run.contract,
-      turn,
-      run.turns.held.filter((one) => one.to > place.to && stayed(one)),
-    ).length === 0
-  )
-    return undefined;
-  return {
-    name: 'grant:lost-place',
-    contenders: [asker],
-    key,
-    text: `${asker} entered after its place in the queue was gone.`,
-    proof: [...askLine(turn), changeLine(place.created), changeLine(place.ended, `${asker}'s place is gone`), ...enterLine(turn)],
-  };
+  const holders = run.turns.held.filter((one) => one.to > place.to && stayed(one));
+  if (blockersOf(run.contract, turn, holders).length === 0) return undefined;
+  return lostPlace(turn, place.created, place.ended, [...askLine(turn), ...enterLine(turn)]);
 };
 
 export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
