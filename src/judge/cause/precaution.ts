@@ -5,7 +5,9 @@ import type { Hold } from '../../history/holds.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
+import { leastRemaining, renewalInterval } from '../../model/tolerances.ts';
 import { holdUpsAt } from '../checkers/overlap/application-overlaps.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
@@ -31,7 +33,21 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
 const ofApplication = ({ overlap: { earlier, later } }: DiagnosedOverlap, { run }: Facts): PrecautionName | undefined => {
   const holdUps = holdUpsAt(earlier, later.enterAt, run);
   if (holdUps.length > 0) return holdUps.every(({ kind }) => effectsOf(kind).cutsLinks) ? 'no-lost-signal' : undefined;
-  return run.faults.all.length === 0 && run.lock.session !== undefined ? 'no-renewal' : undefined;
+  const { session } = run.lock;
+  if (session === undefined) return undefined;
+  if (run.faults.all.length === 0) return 'no-renewal';
+  // The lock still kept rivals out after the fault, so the fault has ended only its renewal.
+  const copy = processOf(earlier.contender);
+  const inside = [earlier.enterAt, later.enterAt] as const;
+  const hasOutlivedFaults = run.faults.all.every(
+    ({ injectAt, healAt }) => injectAt > later.enterAt || later.enterAt - healAt > renewalInterval(session),
+  );
+  const wasDisconnected = run.faults
+    .disturbing(copy, 'servers', ...inside)
+    .some(({ kind, injectAt }) => isBlocking(kind) && later.enterAt - injectAt > leastRemaining(session));
+  return wasDisconnected && hasOutlivedFaults && run.pauses.longest(copy, ...inside) < renewalInterval(session)
+    ? 'no-lost-signal'
+    : undefined;
 };
 
 /** The holder entered in time, and its lock ended at `lostAt`. */
