@@ -77,6 +77,9 @@ const asViolation = (name: ViolationName): Violation => {
 /** Nothing may be violated. */
 export const holds = (why: string): Expectation => ({ ...NOTHING_VIOLATED, why });
 
+export const allowsViolation = (expectation: Expectation): boolean =>
+  expectation.kind === 'violations' && expectation.required.length + expectation.allowed.length > 0;
+
 type Names = ViolationName | readonly ViolationName[];
 
 /** Each of these violations must appear. Of all others, only the `allowed` ones may. */

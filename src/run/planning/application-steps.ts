@@ -6,7 +6,7 @@ import type { FaultSpec, Step, Story } from '../../model/scenario.ts';
 /** Covers the start of a copy that the story does not wait for, and the proof of a fault. */
 export const SLACK = 30_000;
 /** A longer period is not waited for a third time. */
-const SHORT_PERIOD = 10_000;
+export const SHORT_PERIOD = 10_000;
 /** The time to inject and prove the faults that make copies late, before the timers fire. */
 const BEFORE_TIMERS = 3_000;
 
@@ -18,8 +18,9 @@ export const safeStayOf = (application: Application): number => {
 };
 
 export const NOW = { on: 'previous' } as const;
-const after = (time: number) => ({ on: 'previous', plus: time }) as const;
+export const after = (time: number) => ({ on: 'previous', plus: time }) as const;
 export const RIVAL_ENTERS = { on: 'event', type: 'enter', held: true } as const;
+export const CUT: FaultSpec = { kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' };
 export const keep = (atMost: number) => ({ gate: 'exit', until: 'another-exit', atMost }) as const;
 
 /** A step that begins when any copy is inside. */
@@ -58,18 +59,38 @@ export const story = (application: Application, { steps, expect, unhealed, meeti
 
 type FaultStep = Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for?: number };
 
-/** `before` and `sequel` are the steps around the fault. */
-export type Around = Omit<Outline, 'steps'> & { readonly before?: readonly Step[]; readonly sequel?: readonly Step[] };
+export interface Around extends Omit<Outline, 'steps'> {
+  /** The steps around the fault. */
+  readonly before?: readonly Step[];
+  readonly sequel?: readonly Step[];
+  /**
+   * After the servers have lost a lock, the holder's renewal races the rival's attempt, and a holder that wins passes by luck.
+   * So its requests are held back for this share of its lease, which is too short to end the lease.
+   */
+  readonly headStart?: number;
+}
 
-/** The holder stays through a fault that is not to end its lock. `holder`: how its `enter` is awaited, if not any will do. */
+/** Proving and healing a cut would use up a shorter lease. */
+const LEAST_LEASE_FOR_CUT = 2_000;
+
+/** The holder stays through a fault, but not beyond its lease. `holder`: how its `enter` is awaited, if not any will do. */
 export const undisturbed = (
   application: Application,
   fault: FaultStep,
-  { before = [], sequel = [], holder, ...outline }: Around & { readonly holder?: Pick<Step, 'when'> },
+  { before = [], sequel = [], holder, headStart, ...outline }: Around & { readonly holder?: Pick<Step, 'when'> },
 ): Story => {
   const stay = safeStayOf(application);
   const atMost = application.renews && !application.hangsUpAfter ? stay + 2 * SLACK : stay;
-  const steps = [...before, { ...onHolder(application, fault.name, atMost), ...holder, ...fault }, ...sequel, watch(stay), linger];
+  const { renews, lease = 0 } = application;
+  const inside = { ...onHolder(application, fault.name, atMost), ...holder };
+  const faults: Step[] =
+    headStart && renews && lease >= LEAST_LEASE_FOR_CUT
+      ? [
+          { ...inside, name: 'late-renewal', inject: CUT, for: Math.round(headStart * lease) },
+          { ...fault, when: NOW, limit: inside.limit },
+        ]
+      : [{ ...inside, ...fault }];
+  const steps = [...before, ...faults, ...sequel, watch(stay), linger];
   return story(application, { steps, meeting: [fault.name], ...outline });
 };
 

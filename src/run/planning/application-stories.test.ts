@@ -33,9 +33,11 @@ it.each(['sentinel', 'postgresql', 'etcd', 'independent'] as const)('asks all ei
 });
 
 const SCHEDULED: Application = { ...QUEUE, lease: undefined, renews: false, interval: 60_000, period: 60_000 };
+const FREQUENT: Application = { ...SCHEDULED, interval: 2_000, period: 2_000 };
 
 it.each(['sentinel', 'postgresql'] as const)('asks a scheduled job all eight questions on %s', (on) => {
   expect(questionsOf(SCHEDULED, on).size).toBe(8);
+  expect(questionsOf(FREQUENT, on).size).toBe(8);
 });
 
 it("asks for a failover on the user's own servers", () => {
@@ -47,7 +49,7 @@ it('asks a lock without a lease all but one', () => {
 });
 
 it('writes stories that a replay can read', () => {
-  const variants = [QUEUE, SCHEDULED, { ...QUEUE, worksOnce: true as const }, { ...QUEUE, renews: false, takeover: null }];
+  const variants = [QUEUE, SCHEDULED, FREQUENT, { ...QUEUE, worksOnce: true as const }, { ...QUEUE, renews: false, takeover: null }];
   for (const { name, story } of variants.flatMap((application) => storiesOf(application, 'sentinel'))) {
     const stored = JSON.parse(
       JSON.stringify({ name, sentence: name, story: name, sources: [], locks: ['app'], stories: { sentinel: story } }),
@@ -65,4 +67,25 @@ it('never keeps a holder past a lease that is not renewed, unless that is the te
 
 it('does not take a timeout of the client for a pass of long work', () => {
   expect(APPLICATION_STORIES['long-work']?.({ ...QUEUE, hangsUpAfter: 3_000 }, 'single')).toMatch(/gives up its call .* after 3.0 s/);
+});
+
+const lateRenewalsOf = (application: Application, on: TopologyKind) =>
+  storiesOf(application, on).flatMap(({ name, story }) => (story.steps.some((step) => step.name === 'late-renewal') ? name : []));
+
+it('lets the rival ask before the holder renews, where the servers lose the lock', () => {
+  expect(lateRenewalsOf(QUEUE, 'sentinel')).toEqual(['crash-restart', 'failover', 'clock-jump']);
+  expect(lateRenewalsOf(QUEUE, 'postgresql')).toEqual(['failover', 'clock-jump']);
+  expect([...lateRenewalsOf(QUEUE, 'etcd'), ...lateRenewalsOf(QUEUE, 'other')]).toEqual([]);
+});
+
+it.each(['kill-holder', 'pause-holder', 'cut-off-holder'])(
+  'hits both copies of a frequent job in %s, since either may schedule it',
+  (name) => {
+    const stepsOf = (application: Application) => storiesOf(application, 'single').find((one) => one.name === name)?.story.steps;
+    expect([FREQUENT, SCHEDULED].map((one) => stepsOf(one)?.filter((step) => 'inject' in step).length)).toEqual([2, 1]);
+  },
+);
+
+it('excuses no repeated job with a restart of servers that keep their locks', () => {
+  expect(APPLICATION_STORIES['crash-restart']?.(SCHEDULED, 'etcd')).toMatchObject({ expect: { required: [], allowed: [] } });
 });

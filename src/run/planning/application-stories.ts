@@ -3,12 +3,14 @@
  * watches whether another copy enters. All times follow from what the preflight has measured.
  */
 import { type Application, endsWithHolder, longWorkOf, patienceOf, USUAL_WORK } from '../../model/application.ts';
-import { type Expectation, holds, mayViolate, violates } from '../../model/expectation.ts';
+import { allowsViolation, type Expectation, holds, mayViolate, violates } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../model/scenario.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import {
   type Around,
+  after,
+  CUT,
   keep,
   LATE_REQUEST,
   LATE_TIMER,
@@ -16,6 +18,7 @@ import {
   NOW,
   onHolder,
   RIVAL_ENTERS,
+  SHORT_PERIOD,
   SLACK,
   safeStayOf,
   story,
@@ -56,15 +59,30 @@ const longWork: ForApplication = (application) => {
   return cannotStay(application, time) ?? { ...base, workload: { ...base.workload, hold: [time, time] } };
 };
 
-const killOfHolder = (application: Application): Step => ({
-  ...onHolder(application, 'kill', SLACK),
-  inject: { kind: 'kill-contender', contender: 'the holder' },
+const KILL: FaultSpec = { kind: 'kill-contender', contender: 'the holder' };
+
+const killOfHolder = (application: Application): Step => ({ ...onHolder(application, 'kill', SLACK), inject: KILL });
+
+/** One copy may schedule a periodic job that another one works on. So both get the fault in turn, unless that would take minutes. */
+const hitsBothCopies = ({ period }: Application): boolean => period !== undefined && period <= SHORT_PERIOD;
+
+/** Heals the fault once the other copy works without its victim. Its first job may have been scheduled earlier. It is `the holder` afterwards. */
+const afterHandover = (fault: string): Step => ({
+  name: `${fault}-over`,
+  when: { ...RIVAL_ENTERS, count: 2 },
+  atLatest: SLACK,
+  limit: SLACK,
+  heal: [fault],
 });
 
 const killHolder: ForApplication = (application) => {
   const { takeover, takeoverLimit } = application;
   const kill = killOfHolder(application);
   const expect = holds('the lock of a dead holder ends by itself');
+  if (hitsBothCopies(application)) {
+    const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
+    return story(application, { steps, expect, unhealed: true, meeting: [kill.name] });
+  }
   if (takeover !== null) return story(application, { steps: [kill, watch(takeoverLimit + application.interval)], expect, unhealed: true });
   // The preflight has seen no takeover. Here that becomes a finding.
   return { ...story(application, { steps: [kill], expect }), recovery: { grants: 1, within: takeoverLimit, unhealed: true } };
@@ -73,8 +91,18 @@ const killHolder: ForApplication = (application) => {
 /** The holder is held up until a rival has entered, or cannot enter any more. */
 const heldUp = (application: Application, name: string, inject: FaultSpec, expect: Expectation): Story => {
   const time = patienceOf(application);
-  const back: Step = { name: 'back', when: linger.when, heal: [name] };
-  return story(application, { steps: [{ ...onHolder(application, name, time + SLACK), inject }, watch(time), back], expect });
+  const first: Step = { ...onHolder(application, name, time + SLACK), inject };
+  if (!hitsBothCopies(application))
+    return story(application, { steps: [first, watch(time), { name: 'back', when: linger.when, heal: [name] }], expect });
+  // A second scheduler shows only once it has made up for the periods without work.
+  const steps: Step[] = [
+    first,
+    afterHandover(name),
+    { name: 'other', when: after(time), limit: time + SLACK, inject },
+    afterHandover('other'),
+    { name: 'repeated', when: after(time), limit: time + SLACK, let: [] },
+  ];
+  return story(application, { steps, expect, meeting: [name] });
 };
 
 const pauseHolder: ForApplication = (application) =>
@@ -84,8 +112,6 @@ const pauseHolder: ForApplication = (application) =>
     { kind: 'stop-contender', contender: 'the holder' },
     violates('mutual-exclusion:overrun', 'a stopped holder cannot know that its lease has ended', 'once-per'),
   );
-
-const CUT: FaultSpec = { kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' };
 
 const cutOffHolder: ForApplication = (application) =>
   cannotStay(application, patienceOf(application)) ??
@@ -140,11 +166,15 @@ const delayedRelease: ForApplication = (application) => {
 const afterLossOfServer = (topology: TopologyKind, why: string, fails: typeof mayViolate = violates): Expectation =>
   /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology) ? holds('the servers keep their locks on disk') : fails('mutual-exclusion', why);
 
+/** A server of an unknown kind may keep its locks, and its restart may take most of a lease. */
+const headStartFor = (expect: Expectation, topology: TopologyKind, share = 1 / 3): Pick<Around, 'headStart'> =>
+  allowsViolation(expect) && topology !== 'other' ? { headStart: share } : {};
+
 /** A fault of the servers meets a holder. If work is due once in a period, it comes between the job and the copies that ask late. */
 const onServers = (application: Application, fault: { name: string; inject: FaultSpec }, around: Around): Story | string => {
   if (application.period === undefined) return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, fault, around);
   // A pause may repeat a job by itself. Where the servers keep their locks, they would get the blame for that.
-  if (around.expect.kind !== 'violations') return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
+  if (!allowsViolation(around.expect)) return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
   const mayRepeat = mayViolate(['once-per', 'mutual-exclusion'], 'the servers have lost the lock of the period');
   return withLateCopies(application, { late: [LATE_REQUEST, LATE_TIMER], fault }, { ...around, expect: mayRepeat });
 };
@@ -154,7 +184,7 @@ const crashRestart: ForApplication = (application, topology) => {
   const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
   const expect = keepsRows ? holds('PostgreSQL keeps its rows') : afterLossOfServer(topology, 'the server restarted without the lock');
   const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
-  return onServers(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect });
+  return onServers(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect, ...headStartFor(expect, topology) });
 };
 
 const failover: ForApplication = (application, topology) => {
@@ -179,9 +209,11 @@ const failover: ForApplication = (application, topology) => {
   const around = { before: replicates && !worksOnce ? [cut] : [], sequel, expect, unhealed: true } as const;
   if (around.before.length === 0 || lease === undefined || period !== undefined) return onServers(application, crash, around);
   // At just any moment, the replicas might keep an earlier holder's lock, or lack the job too. Here they have the job of a dead holder, with a lock
-  // that has ended, and miss only the takeover.
+  // that has ended, and miss only the takeover. The new holder has a whole lease, so its renewal can wait through the promotion.
   const afterTakeover = { ...around, before: [killOfHolder(application), cut], holder: { when: RIVAL_ENTERS }, copies: 3 };
-  return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, crash, afterTakeover);
+  return (
+    cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, crash, { ...afterTakeover, ...headStartFor(expect, topology, 2 / 3) })
+  );
 };
 
 /** Nothing shows which of the user's servers is the primary. Each stays down until the work has gone on without it, or could have. */
@@ -202,9 +234,9 @@ const clockJump: ForApplication = (application, topology) => {
   if (!can(topology, 'protocol') || topology === 'kubernetes') return undefined;
   const nodes = can(topology, 'succession') ? 'primary' : topology === 'independent' ? 'majority' : 'all';
   const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by: 60_000 } } as const;
-  // A holder may renew a lease that has just ended before a rival asks, so one pass says little.
+  // A holder may still renew its lease before a rival that asks seldom, so one pass says little.
   const expect = afterLossOfServer(topology, "a lease ends by the server's wall clock", application.renews ? mayViolate : violates);
-  return onServers(application, jump, { expect, unhealed: true });
+  return onServers(application, jump, { expect, unhealed: true, ...headStartFor(expect, topology) });
 };
 
 /** A scheduler stands still after its clock has gone back, so the story ends with the clocks ahead. */
