@@ -8,7 +8,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 import { leastRemaining, renewalInterval } from '../../model/tolerances.ts';
-import { holdUpsAt } from '../checkers/overlap/application-overlaps.ts';
+import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
 
@@ -31,7 +31,7 @@ export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): Preca
 
 /** The measured lease is the evidence that a lock has run out. A holder that was cut off was running, and could have watched the time. */
 const ofApplication = ({ overlap: { earlier, later } }: DiagnosedOverlap, { run }: Facts): PrecautionName | undefined => {
-  const holdUps = holdUpsAt(earlier, later.enterAt, run);
+  const holdUps = holdUpsOf(earlier, later, run);
   if (holdUps.length > 0) return holdUps.every(({ kind }) => effectsOf(kind).cutsLinks) ? 'no-lost-signal' : undefined;
   const { session } = run.lock;
   if (session === undefined) return undefined;

@@ -1,9 +1,12 @@
 /** Decides whether the history proves that a failure is a bug of the lock. docs/verdicts.md states the rule. */
 
+import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isLasting } from '../checkers/hold-findings.ts';
-import { type Cause, isDiagnosed, reconnectionIn } from './cause.ts';
+import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
+import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
+import { type Cause, type DiagnosedOverlap, isDiagnosed, reconnectionIn } from './cause.ts';
 import { disturbancesBefore, disturbancesOf } from './disturbances.ts';
 import type { Facts } from './facts.ts';
 
@@ -29,9 +32,16 @@ const hasExpired = (cause: Cause): boolean =>
     ? cause.removals.some(({ what }) => what === 'expired')
     : cause.kind === 'keys-lost' && cause.losses.some(({ removal }) => removal?.what === 'expired');
 
+/** No server shows whether the lease of an application was still running. Only a young hold of a copy that nothing held up is sure of it. */
+const mayHaveOutlivedLease = ({ class: name, overlap: { earlier, later } }: DiagnosedOverlap, { run }: Facts): boolean =>
+  run.begin.application !== undefined &&
+  name === 'overrun' &&
+  (mayHaveExpired(later.enterAt - earlier.enterAt, run.lock.session ?? NEVER) || holdUpsOf(earlier, later, run).length > 0);
+
 /** Lost updates, bad fencing tokens and work that is done twice need a lock that has ended, as an overlap does. */
 const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Facts): boolean => {
-  const concerned = contenders.length > 0 ? contenders : facts.run.begin.contenders;
+  // Any copy of an application may have scheduled the work that another one did.
+  const concerned = contenders.length > 0 && !facts.run.begin.application ? contenders : facts.run.begin.contenders;
   const faults = disturbancesOf(concerned, 0, Number.POSITIVE_INFINITY, facts);
   return withoutFault === true || faults.every(({ injectLine }) => injectLine > Math.max(...lines) && lines.length > 0);
 };
@@ -50,7 +60,7 @@ const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts):
     return (
       isOwnMistake(finding.cause) ||
       lacksQuorum(finding.cause, facts) ||
-      (disturbancesBefore(finding, facts).length === 0 && !hasExpired(finding.cause))
+      (disturbancesBefore(finding, facts).length === 0 && !hasExpired(finding.cause) && !mayHaveOutlivedLease(finding, facts))
     );
   switch (finding.check) {
     // These checks observe the mistake itself.

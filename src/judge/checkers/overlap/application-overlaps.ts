@@ -6,14 +6,46 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { leastRemaining } from '../../../model/tolerances.ts';
+import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
 
 /** The faults that kept the holder's copy from renewing its lock at this moment. */
-export const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
+const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
   faultsHoldingUp(processOf(contender), run).filter(
     ({ kind, injectAt, healedAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at <= healedAt,
+  );
+
+/**
+ * The faults after which this hold may rest on a lock that has ended. Its copy stayed at work through them, as a leader does, and it has one lease to
+ * notice its loss. A copy that left in time must ask again, so it has no such excuse.
+ */
+const staleAfter = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
+  const { session } = run.lock;
+  if (session === undefined) return [];
+  const copy = processOf(contender);
+  const workedThrough = ({ provedAt, healAt }: FaultSpan): boolean =>
+    run.holds.all.some(
+      (hold) =>
+        processOf(hold.contender) === copy && hold.enterAt < healAt && Math.min(hold.endAt, healAt) - provedAt > renewalInterval(session),
+    );
+  return faultsHoldingUp(copy, run).filter(
+    (fault) => effectsOf(fault.kind).stallsHolder && fault.injectAt < enterAt && enterAt < fault.healedAt + session && workedThrough(fault),
+  );
+};
+
+/** The faults under which one of the two holders may have lost its lock while it worked on. */
+export const holdUpsOf = (earlier: Hold, later: Hold, run: RunState): readonly FaultSpan[] => [
+  ...holdUpsAt(earlier, later.enterAt, run),
+  ...[earlier, later].flatMap((hold) => staleAfter(hold, run)),
+];
+
+/** Jobs may queue up behind long work, and outlive their own leases there. */
+const followsLongWork = ({ key, enterAt }: Hold, { begin, holds, lock: { session } }: RunState): boolean =>
+  begin.longWork === true &&
+  session !== undefined &&
+  holds.all.some(
+    (hold) => hold.key === key && hold.endAt - hold.enterAt > session && hold.endAt <= enterAt && enterAt < hold.endAt + session,
   );
 
 /** A job may have been locked when it was queued, and have waited longer than its lease for a copy to start. */
@@ -23,6 +55,7 @@ export const isOfSlowStart = (later: Hold, { readyAt, lock }: RunState): boolean
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   // A copy that was held up while its rival took over may still be working under its old lock.
   if (isOfSlowStart(later, run) || holdUpsAt(later, earlier.enterAt, run).length > 0) return 'overrun';
+  if (followsLongWork(later, run) || [earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
   const name = classOfUnseen(earlier, later, run);
   // One experiment has shown that the lease is renewed, which does not prove that it always is. A lease that is not renewed counts from the claim of
   // the job, which may come long before its call.
@@ -39,7 +72,7 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
 export const excuseOfApplication = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const { begin, lock } = run;
   if (isOfSlowStart(later, run)) return 'a lease may have ended while the copies were starting';
-  const isHeldUp = holdUpsAt(earlier, later.enterAt, run).length + holdUpsAt(later, earlier.enterAt, run).length > 0;
+  const isHeldUp = holdUpsOf(earlier, later, run).length + holdUpsAt(later, earlier.enterAt, run).length > 0;
   const isKeptTooLong = begin.witness === 'work' && !begin.longWork && !lock.renews && !isHeldUp;
   return isKeptTooLong ? `the test kept ${processOf(earlier.contender)} inside until its lease may have ended` : undefined;
 };
