@@ -218,7 +218,7 @@ const nothingShared = (key: string, limit: Millis): UsageError =>
   new UsageError(
     `no two copies ever worked on the same key, and none took over ${key} within ${duration(limit)} after its holder was killed, so no overlap could show`,
     {
-      hint: 'Use the name of the work that must not run twice as its key. If a queue hands out a lost job again later, shorten that timeout, or state it: --ttl 120000.',
+      hint: "Use a key that recurs, such as the job's name, and add --once-per if the job is due once in a period. If a queue hands out a lost job again later, shorten that timeout, or state it: --ttl 120000.",
     },
   );
 

@@ -361,9 +361,12 @@ export const firstEnter = async (
       hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
     });
   const lastLine = bed.lastLineOf(FIRST_COPY);
+  const output = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
   throw new InfrastructureError(
     `${name} did not report that it has the lock. ${lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`}`,
-    { hint: `Print \`enter KEY\` after each grant, and flush the output.${mayBeService ? ` ${LOAD_HINT}` : ''}` },
+    {
+      hint: `Print \`enter KEY\` after each grant, and flush the output.${mayBeService ? ` An application requests $WORK_URL/KEY instead. ${LOAD_HINT}` : ''}${output}`,
+    },
   );
 };
 
