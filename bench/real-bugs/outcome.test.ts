@@ -31,6 +31,7 @@ it.each([
   ['found', [made('1', 'test', [CAUSE]), made('2', 'test', [])]],
   ['missed', [made('1', 'hunt', [CAUSE]), made('2', 'hunt', []), made('1', 'test', [])]],
   ['no control', [made('1', 'test', [CAUSE]), made('2', 'hunt', [])]],
+  ['found', [made('1', 'test', [CAUSE]), made('1', 'hunt', [CAUSE]), made('2', 'hunt', [])]],
   ['not run', []],
 ])('case %#: %s', (status, results) => {
   expect(outcomeOf(BUG, among(results)).status).toBe(status);

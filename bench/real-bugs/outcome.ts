@@ -39,10 +39,16 @@ const outcomeOfCommand = (bug: Subject, command: Command, stored: FindResult): O
   return { status: trueCauseIn(bug, control) ? 'also in the fixed version' : 'found', results: [buggy, control], find };
 };
 
-/** Results of `hunt` and `run` count until the bug has been measured with `test`. */
-export const outcomeOf = (bug: Subject, stored: FindResult): Outcome => {
-  const commands: Command[] = stored(subjectOf(bug, bug.buggy), 'test') ? ['test'] : ['hunt', 'run'];
-  const outcomes = commands.map((command) => outcomeOfCommand(bug, command, stored));
+const outcomeOfParts = (bug: Subject, stored: FindResult): Outcome => {
+  const outcomes = (['hunt', 'run'] as const).map((command) => outcomeOfCommand(bug, command, stored));
   const best = outcomes.reduce((one, other) => (STATUSES.indexOf(other.status) < STATUSES.indexOf(one.status) ? other : one));
   return best.find ? best : { ...best, results: outcomes.flatMap(({ results }) => results) };
+};
+
+/** Results of `hunt` and `run` count until that version has been measured with `test`. Their control counts only if they found the bug too. */
+export const outcomeOf = (bug: Subject, stored: FindResult): Outcome => {
+  const [ofTest, ofParts] = [outcomeOfCommand(bug, 'test', stored), outcomeOfParts(bug, stored)];
+  if (ofTest.status === 'not run') return ofParts;
+  if (ofTest.status !== 'no control' || ofParts.status !== 'found') return ofTest;
+  return { ...ofTest, status: 'found', results: [...ofTest.results, ...ofParts.results.slice(1)] };
 };

@@ -10,11 +10,13 @@ const MARKED = /(?<=<!-- results -->\n).*(?=<!-- end of results -->)/s;
 const TITLES = { known: 'Known bugs', unseen: 'Unseen bugs, the oldest set', 'unseen-2': 'Unseen bugs, the newest set' } as const;
 
 const inWords = ({ status, results, find }: Outcome): string => {
-  const [buggy] = results;
+  const [buggy, control] = results;
   if (find && buggy) {
     const seconds = Math.ceil((find.after ?? buggy.took) / 1000);
     const how = buggy.command !== 'run' ? `\`${buggy.command}\`, after ${seconds} s` : `\`run\`, in \`${find.scenario}\``;
-    return status === 'found' ? `**found** by ${how}` : `seen by ${how}; ${status}`;
+    const { tried = 0, trials = 0 } = control?.sweep ?? {};
+    const gap = tried < trials ? `; its control got ${tried} of ${trials} faults` : '';
+    return status === 'found' ? `**found** by ${how}${gap}` : `seen by ${how}; ${status}`;
   }
   const others = results.flatMap(({ finds }) => finds.map(({ cause }) => cause));
   const sweep = results.find(({ sweep }) => sweep)?.sweep;

@@ -4,7 +4,8 @@ bug: An interrupted waiter of a semaphore keeps its node, which uses up a permit
 causes: [residue:abandoned-entry]
 on: zookeeper-single
 buggy: "4.0.1"
-fixed: "4.1.0"
+# The fix came with 4.1.0.
+fixed: "5.7.1"
 options: [--permits, "2"]
 worker:
   sources: [CuratorSemaphoreWorker.java]
