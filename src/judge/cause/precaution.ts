@@ -7,7 +7,7 @@ import type { PrecautionName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
-import { leastRemaining, renewalInterval } from '../../model/tolerances.ts';
+import { renewalInterval } from '../../model/tolerances.ts';
 import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
@@ -36,18 +36,17 @@ const ofApplication = ({ overlap: { earlier, later } }: DiagnosedOverlap, { run 
   const { session } = run.lock;
   if (session === undefined) return undefined;
   if (run.faults.all.length === 0) return 'no-renewal';
-  // The lock still kept rivals out after the fault, so the fault has ended only its renewal.
-  const copy = processOf(earlier.contender);
-  const inside = [earlier.enterAt, later.enterAt] as const;
-  const hasOutlivedFaults = run.faults.all.every(
-    ({ injectAt, healAt }) => injectAt > later.enterAt || later.enterAt - healAt > renewalInterval(session),
-  );
-  const wasDisconnected = run.faults
-    .disturbing(copy, 'servers', ...inside)
-    .some(({ kind, injectAt }) => isBlocking(kind) && later.enterAt - injectAt > leastRemaining(session));
-  return wasDisconnected && hasOutlivedFaults && run.pauses.longest(copy, ...inside) < renewalInterval(session)
-    ? 'no-lost-signal'
-    : undefined;
+  return hasLostRenewal(earlier, later.enterAt, renewalInterval(session), run) ? 'no-lost-signal' : undefined;
+};
+
+/** A fault broke the connections of a running holder. Its lock kept rivals out for `grace` longer, so the fault has ended only the renewal. */
+const hasLostRenewal = ({ contender, enterAt }: Hold, lostAt: Nanos, grace: Nanos, { faults, pauses }: Facts['run']): boolean => {
+  const copy = processOf(contender);
+  const obstacles = faults.disturbing(copy, 'servers', enterAt, lostAt).filter(({ kind }) => isBlocking(kind));
+  const ofOwnLinks = faults.disturbing(copy, 'links', enterAt, lostAt);
+  // A rival can ask only once the servers are back.
+  const wasOutlived = obstacles.every((fault) => lostAt - (ofOwnLinks.includes(fault) ? fault.injectAt : fault.healAt) > grace);
+  return obstacles.length > 0 && wasOutlived && pauses.longest(copy, enterAt, lostAt) < grace;
 };
 
 /** The holder entered in time, and its lock ended at `lostAt`. */

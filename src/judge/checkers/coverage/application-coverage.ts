@@ -122,7 +122,7 @@ export class ApplicationCoverage implements CoverageRule {
   #hasLostLock({ hold, during }: TestedHold): boolean {
     const { begin, servers, holds } = this.#run;
     if (servers.promotion && during.some(({ kind, injectAt }) => effectsOf(kind).cutsReplication && injectAt < hold.enterAt)) return true;
-    const hasRestarted = isRedis(begin) && during.some(({ kind, healedAt }) => effectsOf(kind).losesKeys && healedAt < hold.endAt);
+    const hasRestarted = isRedis(begin) && during.some(({ kind, healAt }) => effectsOf(kind).losesKeys && healAt < hold.endAt);
     return hasRestarted && holds.all.some(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
   }
 

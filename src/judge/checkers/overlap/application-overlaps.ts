@@ -48,9 +48,17 @@ const followsLongWork = ({ key, enterAt }: Hold, { begin, holds, lock: { session
     (hold) => hold.key === key && hold.endAt - hold.enterAt > session && hold.endAt <= enterAt && enterAt < hold.endAt + session,
   );
 
-/** A job may have been locked when it was queued, and have waited longer than its lease for a copy to start. */
-export const isOfSlowStart = (later: Hold, { readyAt, lock }: RunState): boolean =>
-  lock.session !== undefined && later.enterAt < readyAt && later.enterAt > lock.earliestExpiry;
+/**
+ * A job may have been locked when it was queued, and have waited longer than its lease for a copy to start. If such jobs have overlapped, their backlog
+ * gets one more lease.
+ */
+export const isOfSlowStart = (later: Hold, { readyAt, holds, lock: { session, earliestExpiry } }: RunState): boolean => {
+  if (session === undefined || later.enterAt > readyAt + session) return false;
+  const isEarly = ({ enterAt }: Hold): boolean => enterAt > earliestExpiry && enterAt < readyAt;
+  const metHolder = ({ key, enterAt }: Hold): boolean =>
+    holds.all.some((hold) => hold.key === key && hold.enterAt < enterAt && enterAt < hold.endAt);
+  return isEarly(later) || holds.all.filter(isEarly).some(metHolder);
+};
 
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   // A copy that was held up while its rival took over may still be working under its old lock.
