@@ -55,7 +55,7 @@ ${table(['application', 'mistake', 'question', 'without it', 'with it'], mistake
 ## Method
 
 \`npm run bench:applications\` installs the applications from their registries, runs them with \`--infra local\`, and writes this page. Where scorecards disagree, a cell counts each answer.
-Asynq has no row: it hands out a lost job only after two minutes, and its scorecard was not waited for.
+A lock that renews can survive a clock jump by chance. Asynq has no row: it hands out a lost job only after two minutes, and its scorecard was not waited for.
 Measured at ${all(({ build }) => build)}, on ${all(({ date }) => date.slice(0, 10))}, with ${all(({ cores }) => String(cores))} cores, ${rangeOf(shown.map(({ parallel }) => parallel))} at a time, and at a load of ${rangeOf(shown.map(({ load }) => load))}.
 `;
 };
