@@ -2,13 +2,12 @@
  * What the tap costs. Build first, and run `./bin/check` once: it prepares redis-py.
  * - `npx tsx bench/tap.ts grants [seconds]`: grants a second of two redis-py loops through the tap, and of the same loops on their links alone.
  * - `npx tsx bench/tap.ts postgresql [seconds]`: the same for two node-postgres loops, with a lease row and with an advisory lock.
- * - `npx tsx bench/tap.ts scorecard [rounds]`: the scorecard of `init python` on one Redis, now and at the last commit without the tap.
  * - `npx tsx bench/tap.ts memory [seconds]`: the command's memory and the history's size, during one long run of a busy lock.
  * - `npx tsx bench/tap.ts growth [factor]`: the tap's processor time for a large value, a long reply and a busy cache, and for that many times as much.
  */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -171,15 +170,6 @@ const growth = async (factor = 5): Promise<void> => {
   console.log(`history: ${Math.round(statSync(history).size / 1_024)} KB`);
 };
 
-const scorecard = (rounds = 3): void => {
-  const git = (...words: string[]): Buffer => execFileSync('git', words, { cwd: ROOT, maxBuffer: 1 << 30 });
-  const firstWithTap = String(git('log', '--diff-filter=A', '--format=%H', '--', 'src/servers/tap-thread.ts')).trim();
-  execFileSync('tar', ['-x'], { cwd: folder, input: git('archive', `${firstWithTap}^`) });
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  execFileSync('npx', ['vite', 'build'], { cwd: folder, stdio: 'ignore' });
-  execFileSync('npx', ['tsx', 'bench/scorecard.ts', folder, String(rounds), 'python', 'single'], { cwd: ROOT, stdio: 'inherit' });
-};
-
 const memory = async (seconds = 3_600): Promise<void> => {
   const scenario = `name: busy
 sentence: A busy lock without faults.
@@ -206,10 +196,10 @@ stories:
 };
 
 const [name = '', amount] = process.argv.slice(2);
-const measure = new Map(Object.entries({ grants, postgresql, scorecard, memory, growth })).get(name);
+const measure = new Map(Object.entries({ grants, postgresql, memory, growth })).get(name);
 try {
   if (measure) await measure(amount === undefined ? undefined : Number(amount));
-  else console.error('usage: npx tsx bench/tap.ts grants|postgresql|scorecard|memory|growth [amount]');
+  else console.error('usage: npx tsx bench/tap.ts grants|postgresql|memory|growth [amount]');
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
