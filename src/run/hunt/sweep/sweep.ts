@@ -109,7 +109,9 @@ export class Sweep {
     const run = (batch: readonly PlannedTrial[], runsAtOnce: () => number) =>
       this.#try(stage, batch, queue, (step) => {
         queue.begin(step);
-        onProgress({ stage, begun: trials.length - queue.unbegun, trials: trials.length, timeLeft: queue.timeLeft(runsAtOnce()) });
+        // As in the summary, a trial whose request never came does not count.
+        const { trials: total } = this.#sweepTally[stage];
+        onProgress({ stage, begun: total - queue.unbegun, trials: total, timeLeft: queue.timeLeft(runsAtOnce()) });
       });
     await runBatches(queue, { admit, signal, run });
     this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
