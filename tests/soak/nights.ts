@@ -1,6 +1,6 @@
 /**
  * Runs the job of docs/ci.md night after night, beside a busy loop on each processor. It must be green with the lock of `init python`, and red once
- * that program ignores the answer of `acquire`. `npx tsx tests/soak/nights.ts [nights] [green|red]`
+ * that program releases with a plain DEL. `npx tsx tests/soak/nights.ts [nights] [green|red|both] [servers]`
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,16 +12,14 @@ import { EXIT } from '../../src/model/errors.ts';
 import { clockFrom, millis, newOrigin } from '../../src/model/time.ts';
 import type { RunResult } from '../../src/model/verdict.ts';
 
-const [nights = '20', only] = process.argv.slice(2);
+const [nights = '20', only, servers = 'sentinel'] = process.argv.slice(2);
 const COMMAND = new URL('../../dist/bin/redlock-chaos.js', import.meta.url).pathname;
-const JOB = ['test', '--on', 'sentinel'];
+const JOB = ['test', '--on', servers];
 const REPORTS = ['terminal', 'github', 'junit=reports/junit.xml', 'json=reports/runs.json'].flatMap((report) => ['--report', report]);
 const PROGRAM = ['--', 'python3', 'worker.py'];
-const IGNORES_ANSWER = `        lock = redis.lock(key, timeout=lease)
-        lock.acquire(blocking=False)
+const PLAIN_DEL = `        redis.lock(key, timeout=lease).acquire()
         say(f"enter {key}")
-        if lock.owned():
-            lock.release()
+        redis.delete(key)
 `;
 
 const folder = mkdtempSync(join(tmpdir(), 'nights-'));
@@ -57,7 +55,7 @@ process.stdout.write(`Working in ${folder}, which stays if a night goes wrong.\n
 await exitCodeOf('init', 'python');
 const isGreen = only === 'red' || (await repeatJob('green', EXIT.asExpected));
 const worker = join(folder, 'worker.py');
-writeFileSync(worker, readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*\n.*\n/m, IGNORES_ANSWER));
+writeFileSync(worker, readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*\n.*\n/m, PLAIN_DEL));
 const isRed = only === 'green' || (await repeatJob('red', EXIT.violated));
 if (isGreen && isRed) rmSync(folder, { recursive: true });
 else process.exitCode = 1;
