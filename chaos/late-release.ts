@@ -38,13 +38,10 @@ const story: Story = {
   ),
 };
 
-/** On PostgreSQL, some locks have a lease, and others last as long as their connection. */
-const onPostgresql: Story = {
-  ...story,
-  steps: story.steps.map(
-    (step): Step =>
-      step.name === 'go' ? { ...step, leftOut: 'late-release needs a lock that expires, and this one lasts until it is released' } : step,
-  ),
+/** On PostgreSQL and on unknown servers, some locks last as long as their connection. There B does not enter before the fault is healed. */
+const ifItExpires = (scenario: string, { steps, ...rest }: Story): Story => {
+  const leftOut = `${scenario} needs a lock that expires, and this one lasts until it is released`;
+  return { ...rest, steps: steps.map((step): Step => ('heal' in step ? { ...step, leftOut } : step)) };
 };
 
 /** A leaves in time, but its link is down. Its release arrives, or is repeated, when B has the lock. */
@@ -100,7 +97,7 @@ export default [
       sentinel: story,
       cluster: story,
       independent: story,
-      'postgresql-single': onPostgresql,
+      'postgresql-single': ifItExpires('late-release', story),
     },
     broken: [
       { lock: 'single-plain-del', expect: chained },
@@ -120,7 +117,9 @@ export default [
     sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#correct-implementation-with-a-single-instance'],
     locks: ['single', 'redlock'],
     stories: {
-      ...wherever(['sole-server'], delayed, { except: ['postgresql-single', 'other'] }),
+      ...wherever(['sole-server'], delayed),
+      'postgresql-single': ifItExpires('delayed-release', delayed),
+      other: ifItExpires('delayed-release', delayed),
       sentinel: delayed,
       cluster: delayed,
       independent: delayed,

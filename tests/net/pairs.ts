@@ -18,7 +18,9 @@ export const nameOf = ({ scenario, lock }: Pair): string => `built-in/${scenario
 const FOR_EVERY_PROMISE = ['baseline', 'pause-holder', 'failover', 'holder-power-loss'];
 
 /** Only a run shows that these do not fit: their locks never expire. */
-const SKIPPED_IN_RUN = ['built-in/late-release.postgres-row', 'built-in/late-release.postgres-session'];
+const SKIPPED_IN_RUN = ['late-release', 'delayed-release'].flatMap((scenario) =>
+  ['postgres-row', 'postgres-session'].map((lock) => `built-in/${scenario}.${lock}`),
+);
 
 /** Each scenario with the locks that it names, and with every other sound lock that fits, unless their history is among `recorded`. */
 export const missingPairs = (recorded: readonly string[]): Pair[] =>

@@ -35,6 +35,7 @@ export const CUSTOM_LOCK_STORIES = {
     'refused-holder': 'violated',
     'clock-skew': 'holds',
     'kill-holder': 'holds',
+    'delayed-release': 'holds',
     // any-server.e2e.test.ts
     baseline: ELSEWHERE,
     'long-work': ELSEWHERE,

@@ -76,7 +76,7 @@ const FURTHER_LOCKS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The story finds out only while it runs that it does not fit this lock. */
-const UNFIT = ['late-release on postgres-session'];
+const UNFIT = ['late-release on postgres-session', 'delayed-release on postgres-session'];
 
 export const nameOf = ({ scenario, lock }: Pair): string => `${scenario.name} on ${lock}`;
 
