@@ -1,7 +1,7 @@
 /** The package as npm makes it from a git address, run in an empty folder on another version of Node.js. Also npx in the project's root. */
 // @module-tag long
 // @module-tag outside
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -16,11 +16,6 @@ it(`works when it is installed from git, on Node.js ${ANOTHER}`, { timeout: INST
   cloneTo(repository);
   npmInstall(app, [`git+file://${repository}`, `${NODE_BINARIES}@${ANOTHER}`], context);
   expect(run(app, 'npx', 'redlock-chaos', '--version').trim()).toMatch(/^\d+\.\d+\.\d+$/);
-  // Its types need neither Node's types nor a `lib` setting.
-  writeFileSync(join(app, 'use.mts'), "export { startServers } from 'redlock-chaos';");
-  const compilerOptions = { module: 'nodenext', target: 'es2022', types: [], noEmit: true };
-  writeFileSync(join(app, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['use.mts'] }));
-  run(app, join(ROOT, 'node_modules/typescript/bin/tsc'));
   await expectFailover(app, `node_modules/${NODE_BINARIES}/bin/node`, 'node_modules/redlock-chaos/dist/bin/redlock-chaos.js');
 });
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { cloneTo, expectFailover, INSTALL_LIMIT, npmInstall, ROOT, run } from './installed.fixture.ts';
 
-it('runs a failover, and exports the API', { timeout: INSTALL_LIMIT }, async (context) => {
+it('runs a failover, and exports the API with its types', { timeout: INSTALL_LIMIT }, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   context.onTestFinished(() => rmSync(folder, { recursive: true }));
   const [clone, app] = [join(folder, 'clone'), join(folder, 'app')];
@@ -20,4 +20,9 @@ it('runs a failover, and exports the API', { timeout: INSTALL_LIMIT }, async (co
   await expectFailover(app, 'node_modules/.bin/redlock-chaos');
   const script = "console.log(typeof (await import('redlock-chaos')).holds)";
   expect(run(app, process.execPath, '--input-type=module', '--eval', script)).toBe('function\n');
+  // Its types need neither Node's types nor a `lib` setting.
+  writeFileSync(join(app, 'use.mts'), "export { startServers } from 'redlock-chaos';");
+  const compilerOptions = { module: 'nodenext', target: 'es2022', types: [], noEmit: true };
+  writeFileSync(join(app, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['use.mts'] }));
+  run(app, join(ROOT, 'node_modules/typescript/bin/tsc'));
 });

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
 import type { Witness } from '../../model/service.ts';
-import { testFactsSchema } from '../../model/test-facts.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { OUTCOMES, type Outcome } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
@@ -17,6 +17,22 @@ const millis = z.number().nonnegative();
 const nanos = z.number().describe('nanoseconds since the run began');
 const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
+const names = (description: string) => z.array(z.string()).readonly().describe(description);
+
+export const testFactsSchema: z.ZodType<TestFacts> = z.object({
+  required: names('the ids of the questions that the lock must survive'),
+  ignored: names('the names of known bugs, which do not fail the test'),
+  occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
+  unfinished: names('the scenarios for which the time ran out'),
+  isOutOfTime: z.boolean(),
+  sweep: z.object({
+    requests: count,
+    trials: count,
+    tried: count,
+    doubt: z.exactOptional(z.string().describe('why the sweep did not begin, or why its last trial without an answer has none')),
+    skipped: z.exactOptional(z.string().describe('why the sweep does not apply to this lock')),
+  }),
+});
 
 const proofLine = z.looseObject({
   at: nanos,
