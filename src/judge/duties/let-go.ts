@@ -71,6 +71,13 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
   return makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) || (entry.created.queued === true && hasSuccessor);
 };
 
+/** The stall ended with a session that got no heartbeat. That may take longer than its lease, since a new leader starts every lease anew. */
+const hasTimedOut = ({ owner = '', ended }: Entry, { from, to }: Stall, { traffic }: RunState): boolean =>
+  ended !== undefined &&
+  ended.at <= to + RECORDING_LAG &&
+  ended.by === undefined &&
+  !traffic.sentBy(owner, from, ended.at).some(({ topic }) => topic === 'heartbeat');
+
 const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
@@ -85,7 +92,8 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
   const { owner, key, created } = entry;
   const hasNoEnd = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
   const [turn] = makersOf(entry, run);
-  if (!(hasNoEnd || (created.ephemeral && !turn?.died && isAbandoned(entry, stall, run)))) return undefined;
+  const isKeptAlive = created.ephemeral && !turn?.died && !hasTimedOut(entry, stall, run);
+  if (!(hasNoEnd || (isKeptAlive && isAbandoned(entry, stall, run)))) return undefined;
   const accused = {
     contenders: [owner, ...(waiter.process === owner ? [] : [waiter.asker])] as const,
     key,
