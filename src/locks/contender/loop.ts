@@ -14,6 +14,9 @@ import { ObservedLease } from './observed-lease.ts';
 import { untilTick } from './period-timer.ts';
 import type { Recorder } from './recorder.ts';
 
+/** A read that takes longer was held up, by a pause for example. It says nothing about the write. */
+const LONGEST_WRITE: Millis = 50;
+
 export interface LoopOptions {
   /** `name#incarnation`, unique in the run. */
   readonly who: string;
@@ -161,7 +164,8 @@ export class Loop {
     const lease = this.#observedLease(grant);
     const extending = Promise.all([this.#keepExtending(grant.token, stay), lease?.follow(ttl, stay.signal)]);
     // The hold includes the time for the read, and as much for the write.
-    await this.#stay(grant, millis(readEnded - grant.since + readEnded - readStarted), stay);
+    const writeTime = Math.min(millis(readEnded - readStarted), LONGEST_WRITE);
+    await this.#stay(grant, millis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();
 
     const mayWrite = await hold.mayWrite();
