@@ -41,6 +41,8 @@ export const REFERENCE: RedlockRules = {
 
 const DRIFT_CONSTANT: Millis = 2;
 const REACHABLE_LIMIT: Millis = 2_000;
+/** Without a quorum the run cannot begin, so a busy machine gets this much more time. */
+const QUORUM_LIMIT: Millis = 10_000;
 
 const OPTIONS = {
   order: choiceOption('order', ['parallel', 'sequential'], 'how the nodes are asked'),
@@ -58,11 +60,15 @@ const connectEach = ({ servers, clock }: LockContext, timeout: Millis): RedisNod
 
 const connectNodes = async (rules: RedlockRules, context: LockContext, timeout: Millis): Promise<RedisNode[]> => {
   const nodes = rules.nodes === 'one cluster' ? [connectCluster(context, timeout)] : connectEach(context, timeout);
-  const reachable = await Promise.all(nodes.map((node) => node.reachable(REACHABLE_LIMIT)));
-  const found = nodes.filter((_, index) => reachable[index]);
+  const reachedWithin = async (limit: Millis): Promise<RedisNode[]> => {
+    const reachable = await Promise.all(nodes.map((node) => node.reachable(limit)));
+    return nodes.filter((_, index) => reachable[index]);
+  };
+  const found = await reachedWithin(REACHABLE_LIMIT);
   if (rules.nodes !== 'reachable') {
     // A minority may be down at the start. ioredis connects to it later.
-    if (found.length >= rules.quorum(nodes.length)) return nodes;
+    const quorum = rules.quorum(nodes.length);
+    if (found.length >= quorum || (await reachedWithin(QUORUM_LIMIT)).length >= quorum) return nodes;
     for (const node of nodes) node.close();
     throw new InfrastructureError(`only ${found.length} of ${nodes.length} nodes could be reached`);
   }
