@@ -1,7 +1,11 @@
 /** Asks one sentinel. */
+import { pause } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RedisConnection } from './connection.ts';
+
+/** Once its primary is down, a sentinel trusts only a fresh INFO of a replica. It has one within this time, and no event announces that. */
+const INFO_REFRESH: Millis = 1_500;
 
 /** Turns Sentinel's flat lists of names and values into objects. */
 const rows = (reply: unknown): Readonly<Record<string, string>>[] =>
@@ -80,8 +84,14 @@ export class Sentinel {
 
   /** Requests a failover, unless the sentinels have begun one. @throws if no replica is fit */
   async failOver(): Promise<void> {
-    await this.#ask('FAILOVER', this.#group).catch((error: unknown) => {
-      if (!messageOf(error).includes('INPROG')) throw error;
+    const request = (): Promise<unknown> =>
+      this.#ask('FAILOVER', this.#group).catch((error: unknown) => {
+        if (!messageOf(error).includes('INPROG')) throw error;
+      });
+    await request().catch(async (error: unknown) => {
+      if (!messageOf(error).includes('NOGOODSLAVE')) throw error;
+      await pause(INFO_REFRESH);
+      await request();
     });
   }
 }
