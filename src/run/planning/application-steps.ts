@@ -115,7 +115,8 @@ export const withLateCopies = (
     { name: 'started', when: after(SHORT_PERIOD), let: [] },
     { name: 'due', when: { on: 'period', before: BEFORE_TIMERS }, limit: interval + SLACK, let: [] },
   ];
-  const done = { when: { on: 'event', type: 'exit', by: 'c1' }, limit: patienceOf(application) + SLACK } as const;
+  // A late copy may be the one that schedules the jobs. To wait for its successor would cut off a leader, which is another question.
+  const done = { when: { on: 'event', type: 'exit', by: 'c1' }, atLatest: 2 * interval + job, limit: 2 * interval + SLACK } as const;
   const steps: Step[] = [
     ...(interval > SHORT_PERIOD ? shortlyBefore : []),
     ...before,

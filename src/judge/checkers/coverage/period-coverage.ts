@@ -6,6 +6,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { plural } from '../../../model/phrases.ts';
+import { type Nanos, nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import { type Handlers, inOrder } from '../checker.ts';
 import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, type Gap, hasFailed } from './coverage-rule.ts';
@@ -38,8 +39,16 @@ export class PeriodCoverage implements CoverageRule {
 
   /** A job began while the fault acted, or earlier in the period in which it came. */
   #hasMetWork({ injectAt, healAt }: FaultSpan): boolean {
-    const from = this.#periods.startOf(this.#periods.numberAt(injectAt));
+    const from = Math.min(this.#periods.startOf(this.#periods.numberAt(injectAt)), this.#scheduledSince(injectAt));
     return this.#run.holds.all.some(({ enterAt }) => enterAt >= from && enterAt < healAt);
+  }
+
+  /** An application's timer need not follow the calendar, and it stands still while an earlier fault holds its copy back. */
+  #scheduledSince(at: Nanos): Nanos {
+    const { begin, faults } = this.#run;
+    if (!begin.application) return at;
+    const holdUp = faults.all.find(({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt);
+    return (holdUp?.injectAt ?? at) - nanos(this.#periods.period.length);
   }
 
   outcomeOf(fault: FaultSpan): FaultOutcome {
