@@ -19,7 +19,7 @@ const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
 const names = (description: string) => z.array(z.string()).readonly().describe(description);
 
-export const testFactsSchema: z.ZodType<TestFacts> = z.object({
+export const testFactsSchema = z.object({
   required: names('the ids of the questions that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
@@ -32,7 +32,7 @@ export const testFactsSchema: z.ZodType<TestFacts> = z.object({
     doubt: z.exactOptional(z.string().describe('why the sweep did not begin, or why its last trial without an answer has none')),
     skipped: z.exactOptional(z.string().describe('why the sweep does not apply to this lock')),
   }),
-});
+}) satisfies z.ZodType<TestFacts>;
 
 const proofLine = z.looseObject({
   at: nanos,
