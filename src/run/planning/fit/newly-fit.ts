@@ -7,6 +7,7 @@ import { extendsInFault } from './needs.ts';
 
 export const isNewlyFit = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
   if (customLock && scenario.name === 'kill-holder') return ['cluster', 'independent', 'other'].includes(topology);
+  if (customLock && scenario.name === 'delayed-release') return ['postgresql-single', 'other'].includes(topology);
   const story = scenario.stories[topology];
   if (!customLock || !story || !extendsInFault(story)) return false;
   const { steering, renewal, hasLease, isObserved } = profileOf(customLock);
