@@ -2,15 +2,15 @@
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 /** The slower the servers, the longer the delay must be to be provable. */
-const story = (latency: number, jitter: number): Story => ({
+const story = (latency: number, jitter: number, until: 'done' | 'another-exit' = 'done'): Story => ({
   options: { nodeTimeout: '250' },
   workload: { contenders: 4, ttl: 3_000, hold: [20, 60], think: [5, 20], retry: [20, 60] },
   steps: [
     {
       name: 'slow',
       when: { on: 'event', type: 'enter' },
-      // The holder stays until the others have got an answer, which takes longer than a usual hold.
-      detain: { gate: 'exit', until: 'done', atMost: 2_000 },
+      // The holder stays at least until the delay is proved, which takes longer than a usual hold.
+      detain: { gate: 'exit', until, atMost: 2_000 },
       inject: { kind: 'latency', nodes: 'all', latency, jitter, direction: 'both' },
     },
     { name: 'enough', when: { on: 'event', type: 'exit', count: 6 }, limit: 20_000, heal: ['slow'] },
@@ -37,7 +37,8 @@ export default defineScenario({
     sentinel: ofRedis,
     independent: ofRedis,
     etcd: ofSlowServers,
-    other: ofRedis,
+    // No key shows a refusal here, so the holder must stay while the others ask over their slow links.
+    other: story(60, 20, 'another-exit'),
   },
   broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
 });
