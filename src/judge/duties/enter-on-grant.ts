@@ -92,6 +92,19 @@ const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => 
   };
 };
 
+/** The process got a further grant while these two asked, which expired before any of its askers entered. Its reply may have come late. */
+const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolean => {
+  const since = Math.min(turn.from, sibling.from);
+  const wasUsed = (entry: Entry): boolean =>
+    run.turns
+      .ofOwner(entry, entry.from, entry.to)
+      .some(({ entered }) => entered && entered.at >= entry.created.earliestAt && entered.at < entry.to);
+  const spare = run.entries
+    .ofTurn(turn, since, turn.entered.at)
+    .filter((entry) => entry.from >= since && entry.ended && entry.ended.by === undefined && entry.to < turn.entered.at && !wasUsed(entry));
+  return storesOf(spare).size >= run.servers.grantsNeeded;
+};
+
 /** The servers do not tell the askers of a process apart. But an entry on which one of them is inside is no grant for another. */
 const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
@@ -99,7 +112,7 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
     .ofOwner({ owner: process, key }, entered.at)
     .filter(wasHeld)
     .find(({ entered: { line }, exited }) => line < entered.line && exited?.how === 'done' && exited.line > entered.line);
-  if (!sibling) return undefined;
+  if (!sibling || hasSpareGrant(turn, sibling, run)) return undefined;
   // An older record may have expired by the lock's own rule.
   const shared = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
     const age = entered.at - lastWrite(entry, sibling.entered.at).earliestAt;
