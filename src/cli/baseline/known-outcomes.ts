@@ -12,7 +12,7 @@ import {
   updated,
   withAccepted,
 } from '../../judge/baseline/baseline.ts';
-import { MEASURED_RENEWAL, type ScenarioAge, scenarioAge } from '../../judge/baseline/baseline-scenarios.ts';
+import { type ScenarioAge, scenarioAge } from '../../judge/baseline/baseline-scenarios.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -21,7 +21,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { titleOf, titlesOf } from '../../report/outcome/run-in-words.ts';
-import { isNewlyFit } from '../../run/planning/fit/newly-fit.ts';
+import { isNewlyFit, WIDENINGS } from '../../run/planning/fit/newly-fit.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -66,7 +66,7 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
   const { baseline: file, updateBaseline, reason = '' } = flags;
   if (file === undefined) return NO_BASELINE;
   const builtIns = { scenarios: namesOf(scenarios), locks: namesOf(LOCKS) };
-  const record = [...builtIns.scenarios, MEASURED_RENEWAL];
+  const record = [...builtIns.scenarios, ...Object.keys(WIDENINGS)];
   const { entries, knownScenarios } = existsSync(file) ? readBaseline(file) : { entries: [], knownScenarios: record };
   const newlyFit: RunIdentity[] = [];
   const ageOf = (run: RunIdentity): ScenarioAge => {
@@ -77,7 +77,7 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
 
   const expectationOf = (plan: RunPlan): Expectation => {
     const run = { scenario: plan.scenario.name, lock: plan.lock.name, topology: plan.topology };
-    if (!knownScenarios?.includes(MEASURED_RENEWAL) && isNewlyFit(plan)) newlyFit.push(run);
+    if (isNewlyFit(plan, knownScenarios)) newlyFit.push(run);
     const age = updateBaseline ? 'covered' : ageOf(run);
     if (age === 'newer') return { kind: 'any', why: `it is newer than ${file}` };
     return age === 'undated' ? acceptingLimits(plan, `${file} may be older than this scenario`) : withAccepted(plan, run, entries);

@@ -97,6 +97,3 @@ export const scenarioAge = (
   if (recorded) return recorded.includes(scenario) ? 'covered' : 'newer';
   return BEFORE_RECORDS.has(scenario) ? 'undated' : 'newer';
 };
-
-/** In the record of a file whose runs had a measured renewal. Before that, most scenarios with renewals were skipped for programs. */
-export const MEASURED_RENEWAL = 'measured-renewal';

@@ -6,7 +6,7 @@ import type { CustomLock } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { customLockDefinition } from './custom-lock-definition.ts';
-import { isNewlyFit } from './fit/newly-fit.ts';
+import { isNewlyFit, WIDENINGS } from './fit/newly-fit.ts';
 import { comparedLeaseInWords, longLeaseInWords, waitsForLongLease } from './lease-time.ts';
 import { planRun } from './plan-run.ts';
 
@@ -128,6 +128,11 @@ it('tells the runs that an older baseline cannot cover', () => {
     false,
   ]);
   expect([isNew('lost-connection', program({ renews: true })), isNew('pause-holder', program())]).toEqual([true, false]);
+});
+
+it('takes a run for new until the baseline knows the change that added it', () => {
+  const run = plan('delayed-release', program({}, 'postgresql-single'));
+  expect([['measured-renewal'], Object.keys(WIDENINGS)].map((recorded) => isNewlyFit(run, recorded))).toEqual([true, false]);
 });
 
 it('runs stories that wait for the end of a lease only if it has one, or if the story also fits sessions', () => {

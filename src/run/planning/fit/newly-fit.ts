@@ -1,13 +1,12 @@
-/** Tells the runs that earlier releases skipped, mostly because they did not measure whether a lock renews. An older baseline cannot cover them. */
+/** Tells the runs that an earlier release skipped, although it had their scenario. A baseline of that release cannot cover them. */
 
 import { profileOf } from '../../../model/lock-profile.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { RunPlan } from '../plan-run.ts';
 import { extendsInFault } from './needs.ts';
 
-export const isNewlyFit = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
+const needsMeasuredRenewal = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
   if (customLock && scenario.name === 'kill-holder') return ['cluster', 'independent', 'other'].includes(topology);
-  if (customLock && scenario.name === 'delayed-release') return ['postgresql-single', 'other'].includes(topology);
   const story = scenario.stories[topology];
   if (!customLock || !story || !extendsInFault(story)) return false;
   const { steering, renewal, hasLease, isObserved } = profileOf(customLock);
@@ -17,3 +16,14 @@ export const isNewlyFit = ({ scenario, topology, lock: { customLock } }: RunPlan
     renewal === 'by-itself' && topology !== 'postgresql-single' && ['cut-off-holder', 'late-extend'].includes(scenario.name);
   return steering === 'orders' && hasLease && !wasKnown && !wasAwaited;
 };
+
+/** Each change that made a scenario fit more locks, with the runs that it added. Baselines record these names among their scenarios. */
+export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
+  'measured-renewal': needsMeasuredRenewal,
+  'delayed-release-anywhere': ({ scenario, topology, lock }) =>
+    lock.customLock !== undefined && scenario.name === 'delayed-release' && ['postgresql-single', 'other'].includes(topology),
+};
+
+/** `recorded`: the names that the baseline knows. */
+export const isNewlyFit = (plan: RunPlan, recorded: readonly string[] = []): boolean =>
+  Object.entries(WIDENINGS).some(([name, adds]) => !recorded.includes(name) && adds(plan));
