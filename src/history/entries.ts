@@ -42,6 +42,9 @@ export const renewalsOf = ({ updates, owner }: Entry): Change[] => updates.filte
 export const lastWrite = (entry: Entry, before: Nanos): Change =>
   entry.updates.findLast(({ by, at }) => by === entry.owner && at <= before) ?? entry.created;
 
+/** No contender's request ended it. Its lease or its session ran out, or its server lost it. */
+export const hasLapsed = ({ ended }: Entry): boolean => ended !== undefined && ended.by === undefined;
+
 export const storesOf = (entries: readonly Entry[]): Set<string> => new Set(entries.map(({ node }) => node));
 
 /** When its time to live runs out. Heartbeats prolong the entry of a session without a change. */
