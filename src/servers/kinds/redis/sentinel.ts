@@ -1,5 +1,5 @@
 /** Asks one sentinel. */
-import { pause } from '../../../model/deadline.ts';
+import { until } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RedisConnection } from './connection.ts';
@@ -84,14 +84,12 @@ export class Sentinel {
 
   /** Requests a failover, unless the sentinels have begun one. @throws if no replica is fit */
   async failOver(): Promise<void> {
-    const request = (): Promise<unknown> =>
+    await until(INFO_REFRESH, 'a replica that Sentinel can promote', () =>
       this.#ask('FAILOVER', this.#group).catch((error: unknown) => {
-        if (!messageOf(error).includes('INPROG')) throw error;
-      });
-    await request().catch(async (error: unknown) => {
-      if (!messageOf(error).includes('NOGOODSLAVE')) throw error;
-      await pause(INFO_REFRESH);
-      await request();
-    });
+        if (messageOf(error).includes('INPROG')) return 'begun';
+        if (messageOf(error).includes('NOGOODSLAVE')) return undefined;
+        throw error;
+      }),
+    );
   }
 }
