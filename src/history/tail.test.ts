@@ -14,3 +14,11 @@ it('returns a line that spans many reads and several calls', () => {
   appendFileSync(file, `${long}\n\nlast\nunfinished`);
   expect(tail.lines().map((line) => (line === long + long ? 'long' : line))).toEqual(['long', 'last']);
 });
+
+it('takes no lines from the next file that gets its descriptor', () => {
+  const closed = new Tail(import.meta.filename);
+  closed[Symbol.dispose]();
+  using next = new Tail(import.meta.filename);
+  expect(closed.lines()).toEqual([]);
+  expect(next.lines()).not.toEqual([]);
+});

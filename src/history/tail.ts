@@ -14,6 +14,7 @@ export class Tail implements Disposable {
   readonly #buffer = Buffer.alloc(CHUNK);
   /** The beginning of a line that is not complete. */
   readonly #rest: Buffer[] = [];
+  #isClosed = false;
 
   constructor(file: string) {
     this.#fd = openSync(file, 'r');
@@ -29,7 +30,9 @@ export class Tail implements Disposable {
     return this.lines().flatMap((line) => (isTapLine(line) ? [] : parse(line)));
   }
 
+  /** A timer may outlive its run. By then the number of the descriptor may belong to another file or a socket. */
   lines(): string[] {
+    if (this.#isClosed) return [];
     const lines: string[] = [];
     for (;;) {
       const length = readSync(this.#fd, this.#buffer);
@@ -43,6 +46,7 @@ export class Tail implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#isClosed = true;
     closeSync(this.#fd);
   }
 }
