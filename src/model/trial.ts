@@ -7,7 +7,7 @@ import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 
 export const VICTIM = 'c1';
 export const RIVAL = 'c2';
-/** It joins a queue behind the victim, takes over from a dead rival, or uses another lock name. */
+/** It joins a queue behind the victim, takes over from a dead rival, reads beside the victim, or uses another lock name. */
 export const THIRD = 'c3';
 /** The second asker of the victim's process. */
 export const SIBLING = 'c1/2';
@@ -40,8 +40,9 @@ export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
  * - `health`: the victim works for long, in the phase `waiting` after a long wait, and then stays idle.
  * - `takeover`: a holder dies after long work, a long wait or, in the phase `acquiring`, several holds. After a fault of the victim, the next holder dies.
  * - `names`: the third contender uses another lock name during a hold.
+ * - `readers`: the third contender reads beside the victim for long. One of them leaves, and the rival asks to write.
  */
-export const PROBES = ['release', 'health', 'takeover', 'names'] as const;
+export const PROBES = ['release', 'health', 'takeover', 'names', 'readers'] as const;
 
 /** The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are controls. */
 export const ROUNDS = [
@@ -103,7 +104,7 @@ export const rivalOf = (trial: Trial): string =>
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),
   rivalOf(trial),
-  ...(trial.probe === 'names' || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
+  ...(trial.probe === 'names' || trial.probe === 'readers' || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
 ];
 
 const [SHORTEST_LONG, LONGEST_LONG] = [4_000, 45_000];

@@ -23,6 +23,9 @@ const WRONGS = {
   renewed: { name: 'release:foreign-renewal', verb: 'prolonged' },
 } as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string }>>;
 
+const OWN_SHARE =
+  'Let a reader remove only its own entry, and free the lock only when no reader is left. A renewal must prolong every key that counts the reader.';
+
 /** The hold that rested on this entry at that time. */
 const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
   run.turns
@@ -100,6 +103,8 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     );
   const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
   const means = isRedis(run.begin) ? 'SET … NX PX, or a script' : 'a conditional request';
+  const onAcquire = sqlAdvice('acquire', entry.key) ?? `Check the key, take it and set its expiry in one request: ${means}.`;
+  const onRelease = victim.shared && turn?.shared ? OWN_SHARE : undefined;
   // A proof lists requests as they were sent, and those of one moment as the server ran them.
   const wasOvertaken = exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
   const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
@@ -108,11 +113,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     contenders: [culprit, victim.asker],
     key: victim.key,
     text: `${culprit} ${verb} ${keyInWords(entry.created.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
-    advice: sharesSession(culprit, entry, change.at, run)
-      ? OWN_IDENTITY
-      : isAcquire
-        ? (sqlAdvice('acquire', entry.key) ?? `Check the key, take it and set its expiry in one request: ${means}.`)
-        : undefined,
+    advice: sharesSession(culprit, entry, change.at, run) ? OWN_IDENTITY : isAcquire ? onAcquire : onRelease,
     proof: [
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),

@@ -237,6 +237,7 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
   return [
     alone({ phase: 'holding', probe: 'health' }),
     alone({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
+    ...(contract?.readWrite && lock.renews ? [alone({ phase: 'holding', probe: 'readers' })] : []),
     ...(lock.expires ? [alone({ phase: 'acquiring', probe: 'takeover' })] : []),
     ...(lock.renews && lock.expires ? ofRenewal.map((trial) => alone(trial)) : []),
   ];

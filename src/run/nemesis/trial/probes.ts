@@ -79,6 +79,22 @@ const probeNames: Probe = async (trial, stage) => {
   return void (await aftermath.drain());
 };
 
-const BY_NAME = { release: probeRelease, health: probeHealth, takeover: probeTakeover, names: probeNames } as const;
+/** The first reader may be the one that keeps writers out, so each of the two leaves first once. */
+const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal }) => {
+  const [victim, writer] = [victimOf(trial), rivalOf(trial)];
+  const work = aftermath.stay(2 * longerThan(ttl, 1.2)) / 2;
+  for (const leaver of [victim, THIRD]) {
+    await aftermath.reset();
+    begin('health');
+    await aftermath.take(victim);
+    if (!(await cast.take(THIRD, work))) return `${THIRD} did not read beside ${victim}`;
+    await pause(work, signal);
+    await cast.leave(leaver);
+    if (await cast.take(writer, work)) await pause(MOMENT, signal);
+  }
+  return void (await aftermath.drain());
+};
+
+const BY_NAME = { release: probeRelease, health: probeHealth, takeover: probeTakeover, names: probeNames, readers: probeReaders } as const;
 
 export const probe: Probe = async (trial, stage) => trial.probe && BY_NAME[trial.probe](trial, stage);

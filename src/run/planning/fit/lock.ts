@@ -34,6 +34,8 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
     return { why: 'has a trial in which one contender has two parts', hint: 'Change its `victim` or its `against`.' };
   if (trials.some(({ probe }) => probe === 'names') && !story.workload.roles?.[THIRD]?.otherName)
     return { why: 'has a trial with two lock names', hint: `Give ${THIRD} a role with otherName: true.` };
+  if (trials.some(({ probe }) => probe === 'readers') && !story.workload.roles?.[THIRD]?.shared)
+    return { why: 'has a trial with two readers', hint: `Give ${THIRD} a role with shared: true.` };
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
   if (trials.some(({ phase, probe }) => (phase === 'working') === takesOrders || (probe && !takesOrders)))
     return {
