@@ -155,6 +155,10 @@ describe('work that takes longer than the lease', () => {
     expect(holderIn(program({ ownTtl: null, renews: true }, 'postgresql-single'))?.hold).toEqual([5_000, 5_000]);
   });
 
+  it('lasts three leases if only the lock knows of its renewed lease', () => {
+    expect(holderIn(program({ ownTtl: 3_000, leaseInValue: true, renews: true }))?.hold).toEqual([10_000, 10_000]);
+  });
+
   it('extends the lease only if the lock supports that on demand', () => {
     expect(holderIn(module({ extends: true, ownTtl: 1_500 }))?.extend).toEqual({ every: 500, onRefusal: 'stay' });
     expect(holderIn(program())?.extend).toBeUndefined();

@@ -50,11 +50,16 @@ import {
  */
 export const forCustomLock = (original: Story, customLock: CustomLock, requested: Millis | undefined, scenario: string): Story => {
   const lock = profileOf(customLock);
-  const leased = forRenewal(withLease(original, leaseOf(original, customLock, requested), lock.delay), lock);
+  const worked = lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work' ? withDoubleWork(original) : original;
+  const leased = forRenewal(withLease(worked, leaseOf(original, customLock, requested), lock.delay), lock);
   const tolerant = withTolerantSteps(leased, lock, scenario);
   const steered = forSteering(tolerant, lock);
   return expectedToHold({ ...steered, recovery: recoveryOf(steered, lock) });
 };
+
+/** If no server ends the lease, only a rival shows that its renewal has stopped. That rival may count a whole lease from its next look. */
+const withDoubleWork = (story: Story): Story =>
+  mapRoles(story, (role) => (role.hold ? { ...role, hold: [2 * role.hold[0], 2 * role.hold[1]] } : role));
 
 /** Applies `--ttl` to a replayed story, which was adapted to its lock in the first run. */
 export const withRequestedLease = (story: Story, customLock: CustomLock, requested: Millis | undefined): Story =>

@@ -65,25 +65,26 @@ interface Experiment {
   readonly askedTtl: Millis;
   /** A lock that is not free after this time stays taken. */
   readonly limit: Millis;
-  /** The servers show the lock. If a kill frees it at once, they would have shown a lease beside that. */
-  readonly isSeen: boolean;
+  /** Set if the servers show the lock. If a kill frees it at once, they would have shown a lease beside that. */
+  readonly key?: string;
 }
 
 const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
   const refused = events.findLast((event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME);
-  // A rival may sleep for a whole lease, and then replace the entry. That entry had not ended with its holder.
-  const isReplaced = events.some(
-    (event) => event.type === 'change' && event.what === 'overwritten' && event.by === rival && event.at > from,
-  );
-  return {
-    by: 'lease',
-    least: millis(Math.max(isReplaced ? leastRemaining(to - from) : 0, (refused?.at ?? from) - from)),
-    most: millis(to - from),
-  } as const;
+  return { by: 'lease', least: millis(Math.max(0, (refused?.at ?? from) - from)), most: millis(to - from) } as const;
+};
+
+/** Whether a dead holder's key stays on the servers. Its rival may sleep for a whole lease, and then no refusal shows that. */
+const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> => {
+  const held = await bed.servers.keys();
+  if ((await entryOf(bed, 'the lock of a killed holder to end', SECOND_COPY, AT_ONCE)) !== undefined) return false;
+  const content = contentIn(await bed.servers.keys(), key);
+  return content !== undefined && content === contentIn(held, key);
 };
 
 /** Both copies must be running, and neither may be waiting for the lock. @throws UsageError if a free lock is not granted */
-export const measureEnd = async (bed: PreflightBed, { name, askedTtl, limit, isSeen }: Experiment): Promise<LockEnd> => {
+export const measureEnd = async (bed: PreflightBed, { name, askedTtl, limit, key }: Experiment): Promise<LockEnd> => {
+  const isSeen = key !== undefined;
   const { contenders } = bed;
   // A wait or a renewal may change a lease, so each experiment begins with a new hold of a free lock.
   const freshHold = async (copy: string): Promise<Nanos> => {
@@ -100,10 +101,11 @@ export const measureEnd = async (bed: PreflightBed, { name, askedTtl, limit, isS
 
   const killedAt = bed.now;
   await contenders.kill(FIRST_COPY, 'the preflight killed it');
+  const hasOutlived = isSeen && (await outlivesHolder(bed, key));
   const takenAt = await entryOf(bed, 'the lock of a killed holder to end', SECOND_COPY, limit);
   if (takenAt === undefined) return { by: 'nothing' };
-  if (isSeen) await bed.rest(LOOK_INTERVAL); // the watch reports a change a moment after its reply
-  const afterDeath = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
+  const timed = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
+  const afterDeath = hasOutlived ? { ...timed, least: Math.max(timed.least, leastRemaining(timed.most)) } : timed;
   // A rival that asks seldom enters late, but is never refused late.
   const endsWithHolder = isSeen ? afterDeath.least < AT_ONCE : millis(takenAt - killedAt) < AT_ONCE;
   if (endsWithHolder && isSeen) return { by: 'connection' };

@@ -145,7 +145,7 @@ const measureLease = async (
   if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined)
     return announced(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   if (!needsLease) return NO_LEASE;
-  const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit, isSeen: false }));
+  const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':
       return contract.permits

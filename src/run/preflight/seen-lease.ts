@@ -44,8 +44,8 @@ const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => 
 };
 
 /** Too short a lease accuses nobody, so a measured one ends at the rival's last refusal. */
-const hiddenLeaseOf = async (bed: PreflightBed, name: string, limit = HIDDEN_LEASE_LIMIT): Promise<Lease> => {
-  const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, isSeen: true });
+const hiddenLeaseOf = async (bed: PreflightBed, { name, key }: SeenLock, limit = HIDDEN_LEASE_LIMIT): Promise<Lease> => {
+  const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, key });
   if (end.by !== 'lease') return {};
   const isAsAsked = end.least <= PREFLIGHT_TTL && end.most >= nearlyAll(PREFLIGHT_TTL);
   return { leaseInValue: true, ownTtl: isAsAsked ? PREFLIGHT_TTL : Math.floor(end.least / 100) * 100, ...(end.renews && { renews: true }) };
@@ -53,19 +53,19 @@ const hiddenLeaseOf = async (bed: PreflightBed, name: string, limit = HIDDEN_LEA
 
 /** It is the last step of a preflight, since it may kill a copy or outlast its lease. */
 export const completeLease = async (bed: PreflightBed, lock: SeenLock, shown: Lease): Promise<Lease & Pick<LockTraits, 'otherKeys'>> => {
-  const { name, on, key, contract, hasSession } = lock;
+  const { on, key, contract, hasSession } = lock;
   const { ownTtl = PREFLIGHT_TTL, leaseInValue } = shown;
   const isExclusive = hasOneHolder(contract);
   if ((hasSession && isExclusive) || (await handTo(bed, SECOND_COPY, LONGEST_LEASE)) === undefined) return shown;
   const { own, otherKeys } = isExclusive ? { own: key, otherKeys: [] } : await otherKeysOf(bed, lock);
   const known = { ...shown, ...(otherKeys.length > 0 && { otherKeys }) };
   if (hasSession) return known;
-  if (ownTtl === null || ownTtl > LONGEST_LEASE) return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, name))) };
+  if (ownTtl === null || ownTtl > LONGEST_LEASE) return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, lock))) };
   const quorum = ARRANGEMENTS[on].grants === 'majority' ? Math.floor((await bed.servers.serversInUse(own)).used.length / 2) + 1 : 1;
   const renews = await movesItsEnd(bed, { key: own, quorum, inValue: leaseInValue && ownTtl, step: clientsOf(on)?.leaseStep ?? 1 });
   // A time to live beyond the requested lease may only clean up, if rivals read the value.
   const limit = PREFLIGHT_TTL + millis(SERVER_DELAY);
   const mayCleanUp = isExclusive && !leaseInValue && ownTtl > limit && can(on, 'redis') && mayReadValue(bed.events, SECOND_COPY);
-  const hidden = mayCleanUp ? await hiddenLeaseOf(bed, name, limit) : {};
+  const hidden = mayCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
   return { ...known, ...(renews && { renews }), ...(hidden.ownTtl === PREFLIGHT_TTL && hidden) };
 };
