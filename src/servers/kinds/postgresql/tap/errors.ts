@@ -39,7 +39,7 @@ export const errorReply = (code: string): Reply => ({
 });
 
 interface ProvokedError {
-  readonly fits: (statement: Statement, state: TransactionState) => boolean;
+  readonly fits: (statement: Statement, hasUsedTable: boolean) => boolean;
   /** Absent: the server's own error is the right one. */
   readonly report?: readonly [code: string, message: string];
 }
@@ -47,7 +47,7 @@ interface ProvokedError {
 /** An operator can set the timeouts and the isolation level for all sessions, so the session's own settings do not matter. */
 const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
   'serialization-failure': {
-    fits: ({ writes, commits }, state) => writes || (commits && state === 'open'),
+    fits: ({ writes, commits }, hasUsedTable) => writes || (commits && hasUsedTable),
     report: ['40001', 'could not serialize access due to read/write dependencies among transactions'],
   },
   deadlock: { fits: ({ mayWait }) => mayWait, report: ['40P01', 'deadlock detected'] },
@@ -60,8 +60,9 @@ const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
   'read-only': { fits: ({ writes }) => writes, report: ['25006', 'cannot execute this statement in a read-only transaction'] },
 };
 
-export const errorsFor = (statement: Statement, state: TransactionState): PostgresError[] =>
-  state === 'failed' ? [] : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, state));
+/** `hasUsedTable`: in the open transaction. Without a table, that cannot conflict with another one. */
+export const errorsFor = (statement: Statement, state: TransactionState, hasUsedTable = state === 'open'): PostgresError[] =>
+  state === 'failed' ? [] : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
 
 /** No portal or statement has this name. */
 const NAME = 'redlock_chaos';

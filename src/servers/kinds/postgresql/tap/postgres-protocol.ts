@@ -63,6 +63,7 @@ export class PostgresProtocol implements Protocol {
   #hasStarted = false;
   #asksForEncryption = false;
   #state: TransactionState = 'idle';
+  #hasUsedTable = false;
 
   constructor(context: ConnectionContext, options: ProtocolOptions) {
     this.#context = context;
@@ -197,12 +198,14 @@ export class PostgresProtocol implements Protocol {
       const [tag = type === 's' ? 'some rows' : 'OK'] = stringsOf(message, 1);
       pending.tags.push(tag);
       if (tag === 'BEGIN') this.#state = 'open';
+      this.#hasUsedTable ||= pending.statement.namesTable;
       if (!pending.endsWhenReady) this.#answer(pending, this.#resultOf(pending));
     }
   }
 
   #readReady(message: Buffer): void {
     this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
+    this.#hasUsedTable &&= this.#state === 'open';
     for (let pending = this.#current; pending; pending = this.#current)
       this.#answer(pending, pending.endsWhenReady ? this.#resultOf(pending) : { text: 'skipped after an error', error: true });
     this.#queue.shift();
@@ -271,7 +274,7 @@ export class PostgresProtocol implements Protocol {
 
   errorsFor(request: Request): readonly PostgresError[] {
     const pending = this.#pendingOf.get(request);
-    return pending?.message ? errorsFor(pending.statement, this.#state) : [];
+    return pending?.message ? errorsFor(pending.statement, this.#state, this.#hasUsedTable) : [];
   }
 
   fail(request: Request, bytes: Buffer, error: PostgresError): Buffer {

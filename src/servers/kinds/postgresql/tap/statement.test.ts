@@ -23,3 +23,6 @@ it.each([
 ])('offers %s only the errors that it can get', (sql, errors) =>
   expect(errorsFor(describeStatement(sql), 'open')).toEqual(['terminated-backend', ...errors]),
 );
+
+it('offers no serialization failure to a transaction without a table', () =>
+  expect(errorsFor(describeStatement('commit'), 'open', false)).toEqual(['terminated-backend']));
