@@ -72,7 +72,8 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
 };
 
 /** The stall ended with a session that got no heartbeat. That may take longer than its lease, since a new leader starts every lease anew. */
-const hasTimedOut = (entry: Entry, { from, to }: Stall, { traffic }: RunState): boolean =>
+const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunState): boolean =>
+  lock.timeout !== undefined &&
   hasLapsed(entry) &&
   entry.to <= to + RECORDING_LAG &&
   !traffic.sentBy(entry.owner ?? '', from, entry.to).some(({ topic }) => topic === 'heartbeat');
