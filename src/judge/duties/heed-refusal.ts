@@ -3,6 +3,7 @@
 import type { Entry } from '../../history/entries.ts';
 import { renewalsOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -42,10 +43,13 @@ const silentRetake = ({ turn, change }: WatchedLoss, run: RunState): Accusation 
   };
 };
 
-/** The first two renewals on one server that the holder has heard of and outlasted. */
+/** The first two renewals on one server that the holder has heard of and outlasted. It hears nothing during a pause. */
 const twoRounds = (exchanges: readonly Exchange[], { turn }: WatchedLoss, run: RunState): readonly Exchange[] | undefined => {
   const [first] = exchanges;
-  const second = exchanges.find(({ at }) => first?.reply && at > first.reply.at + ROUND_TRIP);
+  const repliedAt = first?.reply?.at ?? NEVER;
+  const second = exchanges.find(
+    ({ at }) => at > repliedAt && at - repliedAt - run.pauses.withTap(turn.process, repliedAt, at) > ROUND_TRIP,
+  );
   return first && second?.reply && workedOnAfter(turn, second.reply.at, run) > REACTION_TIME ? [first, second] : undefined;
 };
 
