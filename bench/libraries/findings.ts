@@ -4,12 +4,12 @@ import type { Find } from '../harness/observation.ts';
 import type { FindResult, Result } from '../harness/results.ts';
 import type { Row } from './libraries.ts';
 
-/** A lock takes a precaution if it passes this scenario, and no run shows that it lacks it. */
-export const SCENARIO_FOR: Readonly<Record<PrecautionName, string>> = {
-  'no-renewal': 'long-work',
-  'no-validity-check': 'pause-holder-before',
-  'no-lost-signal': 'cut-off-holder',
-  'no-server-clock': 'clock-skew',
+/** A lock takes a precaution if it passes one of these scenarios, and no run shows that it lacks it. */
+export const SCENARIOS_FOR: Readonly<Record<PrecautionName, readonly string[]>> = {
+  'no-renewal': ['long-work'],
+  'no-validity-check': ['pause-holder-before'],
+  'no-lost-signal': ['cut-off-holder', 'minority-extend'],
+  'no-server-clock': ['clock-skew'],
 };
 
 export interface ExaminedFind extends Find {
@@ -61,9 +61,10 @@ export const findingsOf = (row: Row, stored: FindResult): Findings => {
     statedLimits: examined('limit'),
     unexamined: finds.filter(isUnexamined),
     lacks,
-    takes: Object.entries(row.hasLease === false ? {} : SCENARIO_FOR)
+    takes: Object.entries(row.hasLease === false ? {} : SCENARIOS_FOR)
       .filter(
-        ([name, test]) => withVerdict('holds').some(({ scenario }) => scenario === test) && !lacks.some(({ cause }) => cause === name),
+        ([name, tests]) =>
+          withVerdict('holds').some(({ scenario }) => tests.includes(scenario)) && !lacks.some(({ cause }) => cause === name),
       )
       .map(([name]) => name),
     limits: unnamed.filter(({ isLimit }) => isLimit).map(({ scenario }) => scenario),

@@ -78,6 +78,7 @@
       setting: "`using()`, and its signal"
       examined:
         "continuity:ignored-refusal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
+        "continuity:minority-renewal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
 
 - name: sesamecare-redlock
   title: "@sesamecare-oss/redlock"
@@ -94,6 +95,7 @@
       setting: "`using()`, and its signal"
       examined:
         "continuity:ignored-refusal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
+        "continuity:minority-renewal": { is: bug, section: redlock-the-signal-aborts-late-or-never }
 
 - name: redis-semaphore
   title: redis-semaphore

@@ -5,7 +5,7 @@ import { plural } from '../../src/model/phrases.ts';
 import { code, methodsOf, table } from '../harness/markdown.ts';
 import type { Find } from '../harness/observation.ts';
 import type { Result } from '../harness/results.ts';
-import { type ExaminedFind, type Findings, SCENARIO_FOR } from './findings.ts';
+import { type ExaminedFind, type Findings, SCENARIOS_FOR } from './findings.ts';
 import type { Row } from './libraries.ts';
 
 const COLUMNS: Readonly<Record<PrecautionName, string>> = {
@@ -55,8 +55,10 @@ const precautionCell = (rows: readonly Findings[], name: string): string => {
   if (taking[0]) return `with *${taking[0].row.variant}*`;
   if (lacking.length > 0) return 'no';
   if (rows.every(({ row }) => row.hasLease === false)) return '–';
-  const scenario = SCENARIO_FOR[name as PrecautionName];
-  const runs = rows.flatMap(({ results }) => results.flatMap(({ scenarios = [] }) => scenarios)).filter((run) => run.scenario === scenario);
+  const tests = SCENARIOS_FOR[name as PrecautionName];
+  const runs = rows
+    .flatMap(({ results }) => results.flatMap(({ scenarios = [] }) => scenarios))
+    .filter((run) => tests.includes(run.scenario));
   return runs.length > 0 ? 'not decided' : '–';
 };
 

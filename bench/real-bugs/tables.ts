@@ -15,7 +15,8 @@ const inWords = ({ status, results, find }: Outcome): string => {
     const seconds = Math.ceil((find.after ?? buggy.took) / 1000);
     const how = buggy.command !== 'run' ? `\`${buggy.command}\`, after ${seconds} s` : `\`run\`, in \`${find.scenario}\``;
     const { tried = 0, trials = 0 } = control?.sweep ?? {};
-    const gap = tried < trials ? `; its control got ${tried} of ${trials} faults` : '';
+    const share = trials === 0 ? 'no sweep' : `${tried} of ${trials} faults`;
+    const gap = control?.sweep && (tried < trials || trials === 0) ? `; its control got ${share}` : '';
     return status === 'found' ? `**found** by ${how}${gap}` : `seen by ${how}; ${status}`;
   }
   const others = results.flatMap(({ finds }) => finds.map(({ cause }) => cause));

@@ -1,23 +1,25 @@
 // redlock and its fork: the signal of using() aborts long after the lock was lost. Use a Redis that nothing else uses.
 //   npm install redlock@5.0.0-beta.2 @sesamecare-oss/redlock@1.4.0 ioredis@5
-//   node redlock-late-abort.mjs redis://127.0.0.1:6379 redlock|@sesamecare-oss/redlock [RETRY_COUNT]
+//   node redlock-late-abort.mjs redis://127.0.0.1:6379[,URL,URL] redlock|@sesamecare-oss/redlock [RETRY_COUNT]
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 
-const [url, name, retryCount = 10] = process.argv.slice(2);
+const [urls, name, retryCount = 10] = process.argv.slice(2);
 const library = await import(name);
 const Redlock = library.Redlock ?? library.default;
-const [holder, rival] = [0, 1].map(() => new Redlock([new Redis(url)], { retryCount: Number(retryCount) }));
-const admin = new Redis(url);
+const connect = () => urls.split(',').map((url) => new Redis(url));
+const [holder, rival] = [0, 1].map(() => new Redlock(connect(), { retryCount: Number(retryCount) }));
+const majority = connect().filter((_, index, all) => index <= all.length / 2);
 const key = `orders-${process.pid}`;
 
+// The first acquire also connects, which would shift the times below.
+await (await holder.acquire([key], 5000)).release();
 await holder.using([key], 5000, async (signal) => {
   const aborted = once(signal, 'abort').then(() => 'aborted');
-  // Redis stalls for 1 s, from just before the extension until the key has expired.
+  // A majority of the servers stalls for 1 s, from just before the extension until the key has expired.
   await sleep(4200);
-  await admin.client('PAUSE', 1000);
-  await admin.ping();
+  await Promise.all(majority.map((admin) => admin.client('PAUSE', 1000).then(() => admin.ping())));
   await rival.acquire([key], 20_000);
   const start = Date.now();
 
