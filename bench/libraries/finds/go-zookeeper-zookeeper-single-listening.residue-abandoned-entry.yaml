@@ -4,7 +4,7 @@
 name: abandoned-entry-1
 sentence: It leaves an entry behind that its session keeps alive.
 story: |-
-  c1 left its entry in /orders behind, and its session keeps that alive. It kept c1 out for 10 s, while nobody held the lock and no fault was on.
+  c1 left its entry in /orders behind, and its session keeps that alive. It kept c1 out for 19 s, while nobody held the lock and no fault was on.
   The lock did not work again: 0 of 1 grants within 5000 ms after everything was healed.
 stories:
   zookeeper-single:

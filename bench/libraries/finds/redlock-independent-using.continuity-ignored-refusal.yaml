@@ -5,10 +5,10 @@ name: ignored-refusal-1
 sentence: It goes on renewing after the servers have refused.
 story: |-
   c1 had lost its key. Its renewals were refused, and it sent further ones and worked on.
-  c1 and c2 were both inside orders for 1.4 s: the earlier lease had ended.
-  c1 got orders on all 5 nodes at 3.55 s. Its lease ran to 4.52 s.
+  c1 and c2 were both inside orders for 1.2 s: the earlier lease had ended.
+  c1 got orders on all 5 nodes at 4.08 s. Its lease ran to 5.00 s.
   c1 stayed inside after its lease had ended.
-  So c2 rightly got the lock at 5.12 s.
+  So c2 rightly got the lock at 5.65 s.
   The test data is wrong now: 1 update was lost.
 stories:
   independent:

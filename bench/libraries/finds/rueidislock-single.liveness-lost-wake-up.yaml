@@ -4,8 +4,8 @@
 name: lost-wake-up-1
 sentence: A waiter sleeps on although the lock is free.
 story: |-
-  The lock was free for 7.8 s without a fault, and c1 did not take the lock.
-  Nobody was granted rueidislock:0:orders for 7.0 s, though c1 wanted it and the server was up.
+  The lock was free for 7.5 s without a fault, and c2 did not take the lock.
+  Nobody was granted rueidislock:0:orders for 6.6 s, though c2 wanted it and the server was up.
 stories:
   single:
     options: { timeout: "20000" }
@@ -20,8 +20,6 @@ stories:
       - name: warm-up
         when: { on: previous }
         trial: { phase: holding }
-      - name: waiting-1-late-request-gone
-        trial: { phase: waiting, request: 1, fault: late-request, rival: gone }
     recovery: { grants: 1, within: 3000 }
     coverage: { faultsMeetLiveLock: false }
     expect:

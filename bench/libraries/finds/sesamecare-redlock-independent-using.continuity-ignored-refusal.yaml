@@ -6,9 +6,9 @@ sentence: It goes on renewing after the servers have refused.
 story: |-
   c1 had lost its key. Its renewals were refused, and it sent further ones and worked on.
   c1 and c2 were both inside orders for 1.4 s: the earlier lease had ended.
-  c1 got orders on all 5 nodes at 2.92 s. Its lease ran to 3.91 s.
+  c1 got orders on all 5 nodes at 4.03 s. Its lease ran to 5.01 s.
   c1 stayed inside after its lease had ended.
-  So c2 rightly got the lock at 4.54 s.
+  So c2 rightly got the lock at 5.78 s.
   The test data is wrong now: 1 update was lost.
 stories:
   independent:
