@@ -90,7 +90,8 @@ const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal 
     if (!(await cast.take(THIRD, work))) return `${THIRD} did not read beside ${victim}`;
     await pause(work, signal);
     await cast.leave(leaver);
-    if (await cast.take(writer, work)) await pause(MOMENT, signal);
+    // The lease of the reader that has left must run out, and then the writer may still be backing off.
+    if (await cast.take(writer, aftermath.renews ? aftermath.patience : work)) await pause(MOMENT, signal);
   }
   return void (await aftermath.drain());
 };
