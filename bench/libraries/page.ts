@@ -18,6 +18,7 @@ const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
 
 const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.
+Each scenario ran once, and a race can decide it: rueidislock and Redisson have refused a late grant in one measurement, and taken it in another.
 The page names a bug only after it was traced to the library's source. [Bugs found](#bugs-found) has the evidence for each.`;
 
 const LEGEND = `A *bug* is a [broken duty](verdicts.md#bugs-precautions-and-limits). No duty is judged on Kubernetes. A missing *precaution* is no bug: many libraries leave it to their caller. A dash means that its scenario does not fit the library or its servers.
