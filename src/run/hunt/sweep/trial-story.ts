@@ -32,7 +32,7 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
   const roles = {
     ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
     ...(trials.some(({ trial }) => trial.probe === 'names') && { [THIRD]: { otherName: true as const } }),
-    ...(trials.some(({ trial }) => trial.probe === 'readers') && { [THIRD]: { shared: true } }),
+    ...(trials.some(({ trial }) => trial.probe === 'readers') && { [THIRD]: { shared: true as const } }),
   };
   const cast = {
     contenders: queues || isApplication || trials.some(({ trial }) => castOf(trial).includes(THIRD)) ? 3 : 2,
