@@ -1,11 +1,11 @@
-# Found by redlock-chaos. It happened in 2 of 3 runs.
+# Found by redlock-chaos. It happened in 2 of 2 runs.
 # npm run bench:libraries -- spring-integration-single-renewing --show bench/libraries/finds/spring-integration-single-renewing.residue-still-renewed.yaml
 
 name: still-renewed-1
 sentence: It goes on renewing a key that no holder uses.
 story: |-
   c1 still renewed its key 1.3 s after its release had ended.
-  Nobody was granted locks:orders for 6.8 s, though c2 wanted it and the server was up.
+  Nobody was granted locks:orders for 6.9 s, though c2 wanted it and the server was up.
 stories:
   single:
     options: { timeout: "20000" }
