@@ -4,8 +4,8 @@
 name: still-renewed-1
 sentence: It goes on renewing a key that no holder uses.
 story: |-
-  c1 still renewed its key 1.1 s after its release had ended.
-  Nobody was granted orders for 7.0 s, though c2 wanted it and the server was up.
+  c1 still renewed its key 1.2 s after its release had ended.
+  Nobody was granted orders for 6.8 s, though c2 wanted it and the server was up.
 stories:
   single:
     options: { timeout: "20000" }
@@ -20,8 +20,8 @@ stories:
       - name: warm-up
         when: { on: previous }
         trial: { phase: holding }
-      - name: waking-1-cancel
-        trial: { phase: waking, request: 1, fault: { kind: cancel, contender: c1, operation: acquire } }
+      - name: waking-2-cancel
+        trial: { phase: waking, request: 2, fault: { kind: cancel, contender: c1, operation: acquire } }
     recovery: { grants: 1, within: 3000 }
     coverage: { faultsMeetLiveLock: false }
     expect:
