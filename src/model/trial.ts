@@ -100,11 +100,25 @@ export const victimOf = ({ victim = VICTIM }: Trial): string => victim;
 export const rivalOf = (trial: Trial): string =>
   trial.sibling ? SIBLING : (trial.against ?? (victimOf(trial) === VICTIM ? RIVAL : VICTIM));
 
+interface ThirdRole {
+  /** The field of its role that must be true. */
+  readonly field: 'otherName' | 'shared';
+  readonly purpose: string;
+}
+
+const THIRD_ROLES: Partial<Record<(typeof PROBES)[number], ThirdRole>> = {
+  names: { field: 'otherName', purpose: 'two lock names' },
+  readers: { field: 'shared', purpose: 'two readers' },
+};
+
+/** The role that the trial's probe gives the third contender, if any. */
+export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe && THIRD_ROLES[probe];
+
 /** The askers that the trial directs. */
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),
   rivalOf(trial),
-  ...(trial.probe === 'names' || trial.probe === 'readers' || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
+  ...(thirdRoleOf(trial) || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
 ];
 
 const [SHORTEST_LONG, LONGEST_LONG] = [4_000, 45_000];

@@ -4,7 +4,7 @@ import { mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
-import { castOf, type LockPhase, RIVAL, THIRD, VICTIM } from '../../../model/trial.ts';
+import { castOf, type LockPhase, RIVAL, THIRD, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
 import { RELEASE_TRIAL } from '../../planning/kept-lock.ts';
 import type { HuntProfile } from '../profile.ts';
 import type { PlannedTrial } from './plan-trials.ts';
@@ -29,10 +29,10 @@ export const topologyFor = (trials: readonly PlannedTrial[], { topology, tapTopo
 export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
   const { topology, voters, queues, ownWork, isApplication } = profile;
   const ttl = trials[0]?.ttl ?? profile.ttl;
+  const [third] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
   const roles = {
     ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
-    ...(trials.some(({ trial }) => trial.probe === 'names') && { [THIRD]: { otherName: true as const } }),
-    ...(trials.some(({ trial }) => trial.probe === 'readers') && { [THIRD]: { shared: true as const } }),
+    ...(third && { [THIRD]: { [third.field]: true } }),
   };
   const cast = {
     contenders: queues || isApplication || trials.some(({ trial }) => castOf(trial).includes(THIRD)) ? 3 : 2,

@@ -5,7 +5,7 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
 import { duration } from '../../../model/phrases.ts';
 import { askerNames, faultsOf } from '../../../model/scenario.ts';
-import { castOf, SIBLING, THIRD, VICTIM } from '../../../model/trial.ts';
+import { castOf, SIBLING, THIRD, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
 import type { Rule } from './rule.ts';
 
 export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
@@ -32,10 +32,8 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   if (absent !== undefined) return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
   if (trials.map(castOf).some((cast) => new Set(cast).size < cast.length))
     return { why: 'has a trial in which one contender has two parts', hint: 'Change its `victim` or its `against`.' };
-  if (trials.some(({ probe }) => probe === 'names') && !story.workload.roles?.[THIRD]?.otherName)
-    return { why: 'has a trial with two lock names', hint: `Give ${THIRD} a role with otherName: true.` };
-  if (trials.some(({ probe }) => probe === 'readers') && !story.workload.roles?.[THIRD]?.shared)
-    return { why: 'has a trial with two readers', hint: `Give ${THIRD} a role with shared: true.` };
+  const role = trials.flatMap((trial) => thirdRoleOf(trial) ?? []).find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
+  if (role) return { why: `has a trial with ${role.purpose}`, hint: `Give ${THIRD} a role with ${role.field}: true.` };
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
   if (trials.some(({ phase, probe }) => (phase === 'working') === takesOrders || (probe && !takesOrders)))
     return {
