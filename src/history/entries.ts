@@ -43,7 +43,7 @@ export const lastWrite = (entry: Entry, before: Nanos): Change =>
   entry.updates.findLast(({ by, at }) => by === entry.owner && at <= before) ?? entry.created;
 
 /** No contender's request ended it. Its lease or its session ran out, or its server lost it. */
-export const hasLapsed = ({ ended }: Entry): boolean => ended !== undefined && ended.by === undefined;
+export const endedWithoutRequest = ({ ended }: Entry): boolean => ended !== undefined && ended.by === undefined;
 
 export const storesOf = (entries: readonly Entry[]): Set<string> => new Set(entries.map(({ node }) => node));
 

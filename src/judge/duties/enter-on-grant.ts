@@ -1,7 +1,7 @@
 /** Enter only on a grant: at some moment of the attempt, the deciding servers had the contender's entry, and no other was ahead of it. */
 
 import type { Entry } from '../../history/entries.ts';
-import { hasLapsed, lastWrite, STORE, storesOf } from '../../history/entries.ts';
+import { endedWithoutRequest, lastWrite, STORE, storesOf } from '../../history/entries.ts';
 import { arrangementOf, isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
@@ -101,7 +101,7 @@ const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolea
       .some(({ entered }) => entered && entered.at >= entry.created.earliestAt && entered.at < entry.to);
   const spare = run.entries
     .ofTurn(turn, since, turn.entered.at)
-    .filter((entry) => entry.from >= since && hasLapsed(entry) && entry.to < turn.entered.at && !wasUsed(entry));
+    .filter((entry) => entry.from >= since && endedWithoutRequest(entry) && entry.to < turn.entered.at && !wasUsed(entry));
   return storesOf(spare).size >= run.servers.grantsNeeded;
 };
 

@@ -1,7 +1,7 @@
 /** Let go: after its release, refusal or death, nothing of a contender keeps the others out for longer than the servers need. */
 
 import type { Entry } from '../../history/entries.ts';
-import { hasLapsed, lastWrite, renewalsOf, storesOf } from '../../history/entries.ts';
+import { endedWithoutRequest, lastWrite, renewalsOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -74,7 +74,7 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
 /** The stall ended with a session that got no heartbeat. That may take longer than its lease, since a new leader starts every lease anew. */
 const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunState): boolean =>
   lock.timeout !== undefined &&
-  hasLapsed(entry) &&
+  endedWithoutRequest(entry) &&
   entry.to <= to + RECORDING_LAG &&
   !traffic.sentBy(entry.owner ?? '', from, entry.to).some(({ topic }) => topic === 'heartbeat');
 
