@@ -385,7 +385,8 @@ export const BREACHES = {
   'liveness:lost-wake-up': {
     duty: 'wake up',
     title: 'A waiter sleeps on although the lock is free',
-    advice: 'Put a time limit on every wait inside an acquire. When it runs out, try again or fail.',
+    advice:
+      'Put a time limit on every wait inside an acquire. When it runs out, try again or fail. If the waiter polls, let it poll more often.',
     endsLock: false,
   },
   'liveness:deadlock': {
