@@ -9,8 +9,8 @@ import type { ServiceProcess } from '../custom/service-process.ts';
 import type { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
 
-/** Between two requests, so that other copies get the lock too. */
-const LOAD_PAUSE: Millis = 30;
+/** Between two requests, so that other copies get the lock too. A workload's `retry` may ask for more. */
+const LEAST_LOAD_PAUSE: Millis = 30;
 
 /** Before a command that has ended is started again. */
 const RERUN_PAUSE: Millis = 200;
@@ -26,10 +26,10 @@ interface ServiceContext {
   readonly stop: AbortSignal;
 }
 
-const sendLoad = async (service: ServiceProcess, { gates, started, stop }: ServiceContext): Promise<never> => {
+const sendLoad = async (service: ServiceProcess, rest: Millis, { gates, started, stop }: ServiceContext): Promise<never> => {
   await started;
   await service.listening(stop);
-  for (let reported: string | undefined; ; await pause(LOAD_PAUSE, stop)) {
+  for (let reported: string | undefined; ; await pause(rest, stop)) {
     await gates.pass('acquire');
     stop.throwIfAborted();
     const outcome = await service.load();
@@ -52,7 +52,7 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
       if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) await service.load();
       context.ready();
     }
-    return sendLoad(service, { ...context, stop });
+    return sendLoad(service, Math.max(LEAST_LOAD_PAUSE, assignment.workload.retry[0]), { ...context, stop });
   };
   const stopped = new Promise((resolve) => (stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true })));
   try {

@@ -56,7 +56,8 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
       ...(isCold && { cold: true }),
       hold: [0, 0],
       think: [0, 0],
-      retry: [40, 60],
+      // Each request of `--load` starts a process. An application's holder is kept inside, so one request in each moment is enough.
+      retry: isApplication ? [150, 150] : [40, 60],
       ...(profile.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
       ...(ownWork === undefined && { waiting: askerNames(cast) }),
     },
