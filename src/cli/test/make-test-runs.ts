@@ -1,9 +1,11 @@
 /** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
 import type { LockDefinition } from '../../model/lock.ts';
+import { plural } from '../../model/phrases.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
+import { roughly } from '../../report/terminal/time-left.ts';
 import { profileOf } from '../../run/hunt/profile.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
-import { Sweep } from '../../run/hunt/sweep/sweep.ts';
+import { Sweep, type SweepProgress } from '../../run/hunt/sweep/sweep.ts';
 import { NOTHING_TRIED } from '../../run/hunt/tally.ts';
 import type { PreparedRuns } from '../run/prepare-runs.ts';
 import type { CommandContext } from '../run/run-context.ts';
@@ -21,6 +23,10 @@ interface TestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
 }
+
+/** The total shrinks with each fault that fits no request, so the line counts down. */
+const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
+  begun < trials ? `${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left` : 'waiting for its last faults';
 
 /** @throws the first error, once both parts have cleaned up */
 export const makeTestRuns = async (
@@ -55,7 +61,7 @@ export const makeTestRuns = async (
       proved: record.bugs,
       accepted: record.rules.ignored,
       tally: NOTHING_TRIED,
-      onProgress: ({ begun, trials }) => line.doing(`fault ${begun} of ${trials}`),
+      onProgress: (state) => line.doing(progressInWords(state)),
       onTally: (tally) => record.setSweep(tally),
       async onFind(find) {
         runner.keep(find.result);
