@@ -14,12 +14,15 @@ import { leadingMistake } from '../verdict/mistakes.ts';
 export type Remedy = Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'>;
 
 const STOP_THE_WORK = 'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
+const WITHOUT_SIGNAL = 'If your library offers no way to do that, make the work safe to run twice.';
 
 const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
   const expires = lock.timeout !== undefined || lock.hiddenLease !== undefined;
   const timer = lock.session === undefined || begin.application ? 'lease' : 'session';
   const advice = PRECAUTIONS[precaution].advice(expires ? timer : undefined);
-  return precaution === 'no-lost-signal' && lock.evidence !== 'self-driven' ? `${advice} ${STOP_THE_WORK}` : advice;
+  if (precaution !== 'no-lost-signal') return advice;
+  if (begin.application) return `${advice} ${WITHOUT_SIGNAL}`;
+  return lock.evidence === 'self-driven' ? advice : `${advice} ${STOP_THE_WORK}`;
 };
 
 const NO_RECONNECTION = 'The lock ends with its connection. Stop the work when that connection ends, and do not reconnect silently.';
