@@ -70,7 +70,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
      ✓ other scenarios              passed: baseline
        A limit is no sign of a bug in your code: even a correct lock of this kind can fail
        there.
-       --verbose explains each run.
+       --verbose explains each run and each skip.
 
      Where no lock of this kind is safe, use a fencing token that the resource checks, or a
      lock on a consensus system.
@@ -212,11 +212,11 @@ it('marks a scenario that fails by chance, unless the lock has a mistake of its 
       { verbose, occasional: new Set(['switch']) },
       { ...PLAIN, width: 200 },
     );
-  expect(shown(SAFE)).toContain('passed: baseline, switch (fails only in some runs)\n');
-  expect(shown(OF_ITS_KIND)).toContain('limit: holders overlap in switch (fails only in some runs).');
+  expect(shown(SAFE)).toContain('passed: baseline, switch (varies between runs)\n');
+  expect(shown(OF_ITS_KIND)).toContain('limit: holders overlap in switch (varies between runs).');
   expect(shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' })).toMatch(
-    /limit, accepted: holders overlap in switch \(fails only in some runs\) \(a\s+grant\s+is\s+lost\)/,
+    /limit, accepted: holders overlap in switch \(varies between runs\) \(a\s+grant\s+is\s+lost\)/,
   );
   expect(shown(OF_ITS_KIND, true)).toMatch(/only\s+in\s+some\s+runs/);
-  expect(shown({ ...BAD, mistakes: ['release'] })).not.toContain('some runs');
+  expect(shown({ ...BAD, mistakes: ['release'] })).not.toContain('varies');
 });

@@ -40,7 +40,7 @@ export const renderScorecard = (
     test ? [] : headlineLines(card, style),
     ...groups.filter(isExplained).map((group) => explainedGroup(group, { occasional, verbose }, style)),
     [
-      ...drawAnswers(card, style, (run) => (isByChance(run, occasional) ? ' (fails only in some runs)' : '')),
+      ...drawAnswers(card, style, (run) => (isByChance(run, occasional) ? ' (varies between runs)' : '')),
       ...(verbose ? [] : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
     ],
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
@@ -92,7 +92,7 @@ const footnotes = ({ groups, skipped }: Scorecard): string[] => [
   ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit'))
     ? ['A limit is no sign of a bug in your code: even a correct lock of this kind can fail there.']
     : []),
-  ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction) ? ['--verbose explains each run.'] : []),
+  ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction) ? ['--verbose explains each run and each skip.'] : []),
 ];
 
 const meaningLines = ({ meaning }: Group, style: Style): string[] =>
