@@ -9,6 +9,7 @@ export interface TestFacts {
   readonly isOutOfTime: boolean;
   readonly sweep: {
     readonly requests: number;
+    readonly leftOut?: number;
     readonly trials: number;
     readonly tried: number;
     readonly doubt?: string;

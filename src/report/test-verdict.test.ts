@@ -103,3 +103,8 @@ describe('the parts of a test', () => {
     expect([merged.troubles, scorecardOf(merged).test?.exitCode]).toEqual([[], exitCode]);
   });
 });
+
+it('says how many requests the sweep has left out', () => {
+  const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
+  expect(test?.sweep).toBe('The sweep tried all 60 faults at 4 of 7 requests of the lock.');
+});

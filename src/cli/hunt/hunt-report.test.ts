@@ -123,3 +123,8 @@ it.each([
   const all = (trials: number) => ({ trials, tried: trials });
   expect(sweepInWords({ requests: 4, single: all(single), further: all(further) })).toBe(`The sweep tried ${words}.`);
 });
+
+it('does not claim all requests if the sweep has left some out', () => {
+  const sweep = { requests: 8, leftOut: 3, single: { trials: 90, tried: 90 }, further: { trials: 0, tried: 0 } };
+  expect(sweepInWords(sweep)).toBe('The sweep tried all 90 single faults at 8 of 11 requests.');
+});

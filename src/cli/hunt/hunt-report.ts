@@ -13,7 +13,7 @@ import { findingOf, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import type { NearestCall } from '../../run/hunt/nearest-call.ts';
 import type { SweepProgress, SweepStage } from '../../run/hunt/sweep/sweep.ts';
-import type { HuntTally } from '../../run/hunt/tally.ts';
+import type { HuntTally, SweepTally } from '../../run/hunt/tally.ts';
 
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [
@@ -95,9 +95,15 @@ const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
   single.trials - single.tried + further.trials - further.tried;
 
 /** `The sweep tried all 132 single faults at all 11 requests.` */
-export const sweepInWords = ({ requests, single, further }: { readonly requests: number } & Record<SweepStage, Share>): string => {
+export const sweepInWords = ({
+  requests,
+  leftOut = 0,
+  single,
+  further,
+}: Pick<SweepTally, 'requests' | 'leftOut'> & Record<SweepStage, Share>): string => {
   const share = ({ tried, trials }: Share): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
-  const where = `${single.tried === single.trials && requests > 1 ? 'all ' : ''}${plural(requests, 'request')}`;
+  const all = single.tried === single.trials && requests > 1 ? 'all ' : '';
+  const where = `${leftOut > 0 ? `${requests} of ` : all}${plural(requests + leftOut, 'request')}`;
   const stages = [
     single.trials > 0 && `${share(single)} single faults at ${where}`,
     further.trials > 0 && `${share(further)} pairs of faults, long waits and faults of servers`,
@@ -182,6 +188,8 @@ export const summaryAsData = ({
   tried: tried.length,
   known,
   nearest,
-  ...(sweep && { sweep: { requests: sweep.requests, ...sweep.single, further: sweep.further } }),
+  ...(sweep && {
+    sweep: { requests: sweep.requests, ...(sweep.leftOut && { leftOut: sweep.leftOut }), ...sweep.single, further: sweep.further },
+  }),
   finds: finds.map(findAsData),
 });

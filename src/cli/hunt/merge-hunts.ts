@@ -15,7 +15,7 @@ const stage = z.object({ trials: count, tried: count });
 const partSchema = z.object({
   huntPart: z.object({ index: count, total: count, lock: z.string(), topology: z.string(), exitCode: count }),
   runs: count,
-  sweep: stage.extend({ requests: count, further: stage }).optional(),
+  sweep: stage.extend({ requests: count, leftOut: count.optional(), further: stage }).optional(),
   finds: z.array(
     z.object({
       cause: z.string(),
@@ -63,6 +63,7 @@ export const mergeHunts = (documents: ReadonlyMap<string, unknown>, options: Ter
   ]);
   const sweep = {
     requests: Math.max(...parts.map(({ sweep }) => sweep?.requests ?? 0)),
+    leftOut: Math.max(...parts.map(({ sweep }) => sweep?.leftOut ?? 0)),
     single: { trials: sum(({ sweep }) => sweep?.trials), tried: sum(({ sweep }) => sweep?.tried) },
     further: { trials: sum(({ sweep }) => sweep?.further.trials), tried: sum(({ sweep }) => sweep?.further.tried) },
   };

@@ -79,7 +79,13 @@ export class TestRecord {
 
   setSweep({ sweep, doubt }: HuntTally): void {
     const { trials = 0, tried = 0 } = sweep?.single ?? {};
-    this.#sweep = { requests: sweep?.requests ?? 0, trials, tried, ...(doubt !== undefined && (!sweep || tried < trials) && { doubt }) };
+    this.#sweep = {
+      requests: sweep?.requests ?? 0,
+      ...(sweep?.leftOut && { leftOut: sweep.leftOut }),
+      trials,
+      tried,
+      ...(doubt !== undefined && (!sweep || tried < trials) && { doubt }),
+    };
   }
 
   skipSweep(reason: string): void {

@@ -27,6 +27,7 @@ export const testFactsSchema = z.object({
   isOutOfTime: z.boolean(),
   sweep: z.object({
     requests: count,
+    leftOut: z.exactOptional(count.describe('further requests, which got no faults since a phase has at most eight')),
     trials: count,
     tried: count,
     doubt: z.exactOptional(z.string().describe('why the sweep did not begin, or why its last trial without an answer has none')),

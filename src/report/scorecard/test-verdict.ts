@@ -63,10 +63,11 @@ const workLeft = ({ unfinished, isOutOfTime, sweep: { requests, trials, tried, d
   return [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
 };
 
-const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']): string => {
+const sweepInWords = ({ requests, leftOut = 0, trials, tried, skipped }: TestFacts['sweep']): string => {
   if (skipped !== undefined) return `The sweep does not apply: ${skipped}.`;
   if (requests === 0) return 'The sweep did not begin.';
-  return `The sweep tried ${tried === trials ? 'all' : `${tried} of`} ${plural(trials, 'fault')} at ${plural(requests, 'request')} of the lock.`;
+  const where = `${leftOut > 0 ? `${requests} of ` : ''}${plural(requests + leftOut, 'request')}`;
+  return `The sweep tried ${tried === trials ? 'all' : `${tried} of`} ${plural(trials, 'fault')} at ${where} of the lock.`;
 };
 
 /** A question that the lock has survived by chance would make the pinned test flaky. */

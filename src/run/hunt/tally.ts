@@ -13,6 +13,8 @@ const stageSchema = z.object({ trials: count, tried: count, took: count });
 const sweepSchema = z.object({
   /** The requests of the lock, in all its phases. */
   requests: count,
+  /** Further requests, which get no faults. */
+  leftOut: z.exactOptional(z.number().int().positive()),
   /** One fault at one request. */
   single: stageSchema,
   /** Pairs of faults, long waits, and faults of the servers. */

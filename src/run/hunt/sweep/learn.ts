@@ -27,6 +27,8 @@ export interface LearnedRequest {
 
 export interface LearnedLock {
   readonly requests: readonly LearnedRequest[];
+  /** How many further requests did not fit into their phase. */
+  readonly leftOut: number;
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
   /** How many requests its first acquire on new servers has, if that differs from later ones. */
@@ -52,6 +54,19 @@ interface LearningStep {
   readonly isCold?: true;
 }
 
+/**
+ * Redis runs a transaction as a whole, so two requests stand for it: its first command, which tells it from other transactions, and its EXEC.
+ * @returns the others
+ */
+const restOfTransactions = (events: readonly HistoryEvent[], sent: readonly Request[]): ReadonlySet<Request> => {
+  const deferred = new Set(events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])));
+  const isQueued = (request?: Request): boolean => request !== undefined && deferred.has(request.id);
+  const isStart = ({ shape }: Request): boolean => shape === 'MULTI';
+  // A statement in a transaction of PostgreSQL is deferred too, but it reads and locks at once.
+  const connections = [...grouped(sent, ({ node, connection }) => `${node} ${connection}`).values()].filter((all) => all.some(isStart));
+  return new Set(connections.flatMap((all) => all.filter((one, at) => isStart(one) || (isQueued(one) && isQueued(all[at - 1])))));
+};
+
 /** The victim's requests in this step. */
 const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningStep, begin: Begin | undefined): Request[] => {
   const { phase } = trial;
@@ -65,7 +80,10 @@ const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningSt
       (event): event is Request =>
         event.type === 'request' && (event.by === victimOf(trial) || phase === 'working') && topics.includes(event.topic),
     );
-  return begin?.deciding?.grants === 'majority' ? sent.filter(({ node }) => node === sent[0]?.node) : sent;
+  // In the other phases a trap finds its request by counting, so none can be left out.
+  const rest = phase === 'working' ? restOfTransactions(events, sent) : undefined;
+  const isToFirstServer = ({ node }: Request): boolean => begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
+  return sent.filter((request) => isToFirstServer(request) && !rest?.has(request));
 };
 
 /** A request that follows the same request as before is a repetition. Bursts all look alike, so each counts. */
@@ -80,7 +98,7 @@ const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Re
     return true;
   };
   // The lock's own requests come at the end of a start.
-  return phase === 'starting' ? numbered.filter(isNew).slice(-MOST_IN_PHASE) : numbered.filter(isNew).slice(0, MOST_IN_PHASE);
+  return phase === 'starting' ? numbered.filter(isNew).slice(-MOST_IN_PHASE) : numbered.filter(isNew);
 };
 
 const effectsByShape = (events: readonly HistoryEvent[]): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
@@ -103,12 +121,15 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt.
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) sent.delete('waking');
+  let leftOut = 0;
   const requests = [...sent].flatMap(([phase, all]) => {
     const isLong = phase === 'waiting' || phase === 'holding';
     // A waiter with a long session may send none in the time that it was watched.
     const heartbeat = isLong ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat') : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
-    return [...distinct(others, phase), ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
+    const kinds = distinct(others, phase);
+    leftOut += Math.max(0, kinds.length - MOST_IN_PHASE);
+    return [...kinds.slice(0, MOST_IN_PHASE), ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
       phase,
       ...(victim !== undefined && { victim }),
       ...(topic === 'other' && { isSetup: true as const }),
@@ -120,7 +141,7 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
       errors: errors.get(shape) ?? [],
     }));
   });
-  return { requests, listens };
+  return { requests, leftOut, listens };
 };
 
 /** `ttl`: the lease that was asked for. */
@@ -140,6 +161,7 @@ export const learnFrom = async (history: HistorySource, steps: readonly Learning
   const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     requests,
+    leftOut: roles.reduce((sum, role) => sum + role.leftOut, 0),
     renews: begin?.renewed === true || requests.some(({ phase }) => phase === 'holding'),
     ...(!first.every(isUsual) && { firstUse: Math.min(first.length, MOST_IN_PHASE) }),
     expires: lease !== undefined,

@@ -20,6 +20,7 @@ const request = (phase: LearnedRequest['phase'], shape: string, ...effects: ('cr
 
 const LEARNED: LearnedLock = {
   requests: [request('acquiring', 'SET NX', 'created'), request('waiting', 'GET'), request('releasing', 'script 1', 'deleted')],
+  leftOut: 0,
   renews: false,
   expires: true,
   listens: false,

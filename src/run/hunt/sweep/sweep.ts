@@ -77,7 +77,7 @@ export class Sweep {
     // Each machine learns for itself, so a trial belongs to a part by its name alone.
     const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
     const plans = stages.map((stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const);
-    this.#update({ requests: lock.requests.length });
+    this.#update({ requests: lock.requests.length, ...(lock.leftOut > 0 && { leftOut: lock.leftOut }) });
     // A phase whose requests are not known counts as a fault that is left.
     for (const [stage, trials] of plans)
       this.#updateStage(stage, () => ({ trials: trials.length + phasesLeft, tried: trials.filter((trial) => this.#isDone(trial)).length }));
