@@ -179,6 +179,13 @@ export const lapseOf = (hold: Hold, run: RunState): Nanos => {
   return loss?.how === 'lapsed' ? loss.at : NEVER;
 };
 
+/**
+ * The latest end of a lease that no server shows, if the preflight has timed it and nothing renews it; otherwise `NEVER`. A rival may enter much
+ * later, as when one of its abandoned requests takes the lock first.
+ */
+export const timedExpiryOf = ({ grant }: Hold, { lock: { evidence, session, renews }, turns }: RunState): Nanos =>
+  grant && session !== undefined && evidence === 'unseen' && !renews && !turns.hasExtensions ? grant.okAt + session : NEVER;
+
 /** The loss of a granted lock that its holder had no reason to expect: its lease was running, and the servers were free to grant it again. */
 export const earlyLossOf = (hold: Hold, run: RunState): Loss | undefined => {
   const { grant, end, endLine } = hold;

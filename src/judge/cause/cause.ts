@@ -2,7 +2,7 @@
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import { type Hold, leaseEndAt } from '../../history/holds.ts';
-import { lapseOf } from '../../history/loss.ts';
+import { lapseOf, timedExpiryOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
@@ -144,7 +144,9 @@ const causeWithGrants = ({ class: name }: Finding, holders: Holders, facts: Fact
 const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   const { contender, incarnation, okAt, firstLeaseEnd } = earlier.grant;
   // A session had ended when the other holder was granted the lock.
-  const lostAt = Number.isFinite(firstLeaseEnd) ? earlier.leaseEnd : Math.min(lapseOf(earlier.hold, run), later.grant.okAt);
+  const lostAt = Number.isFinite(firstLeaseEnd)
+    ? earlier.leaseEnd
+    : Math.min(lapseOf(earlier.hold, run), timedExpiryOf(earlier.hold, run), later.grant.okAt);
   const pauses = run.pauses.of(contender).filter((gap) => !gap.program && gap.incarnation === incarnation);
   const least = renewalInterval(run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE);
   const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - REACTION_TIME);

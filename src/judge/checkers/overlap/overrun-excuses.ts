@@ -1,7 +1,7 @@
 /** Decides whether an overrun is the test's or the machine's doing, and so proves nothing. docs/verdicts.md lists each excuse with its evidence and its end. */
 
 import type { Hold } from '../../../history/holds.ts';
-import { lapseOf } from '../../../history/loss.ts';
+import { lapseOf, timedExpiryOf } from '../../../history/loss.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { lengthWithin, NEVER } from '../../../history/time-span.ts';
@@ -49,7 +49,7 @@ const overlongFault = ({ contender, grant, keylessSince, enterAt }: Hold, until:
 const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
   const { grant, enterAt, certainAt } = hold;
   const { lease } = run.lock;
-  const lostAt = later.grant?.okAt ?? later.enterAt;
+  const lostAt = Math.min(later.grant?.okAt ?? later.enterAt, timedExpiryOf(hold, run));
   if (lease === undefined) return { hold, leaseStart: grant?.okAt ?? enterAt, leaseEnd: lostAt, until: certainAt };
   const leaseEnd = grant ? Math.min(grant.leaseEnd, lostAt, lapseOf(hold, run)) : (leaseBefore(hold, run) ?? enterAt) + lease;
   return { hold, leaseStart: Math.max(leaseEnd - lease, grant?.start ?? -NEVER), leaseEnd, until: grant ? certainAt : enterAt };
