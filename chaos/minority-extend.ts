@@ -19,6 +19,8 @@ export default defineScenario({
   stories: {
     independent: {
       needs: ['renewal'],
+      // A slow machine must not look like a cut to nodes 1 and 2 as well.
+      options: { nodeTimeout: '300' },
       workload: {
         contenders: 2,
         ttl: 3_000,

@@ -31,6 +31,7 @@ import {
 import { FaultOnLock } from './fault-on-lock.ts';
 import { OutlivedLeases } from './outlived-leases.ts';
 import { SharedReads } from './shared-reads.ts';
+import { SpoiledRenewals } from './spoiled-renewals.ts';
 import { unmetLossesOfGrants } from './unmet-losses.ts';
 import { UnreadyServers } from './unready-servers.ts';
 
@@ -47,6 +48,7 @@ export class LockCoverage implements CoverageRule {
   readonly #contractUse: ContractUse;
   readonly #sharedReads = new SharedReads();
   readonly #outlivedLeases: OutlivedLeases;
+  readonly #spoiledRenewals: SpoiledRenewals;
   readonly #unreadyServers = new UnreadyServers();
   /** Steps before which the lock refused every acquire, so that their faults could hit no live lock. */
   readonly #refusedSteps = new Set<string>();
@@ -58,6 +60,7 @@ export class LockCoverage implements CoverageRule {
     this.#contention = new Contention(run);
     this.#contractUse = new ContractUse(run);
     this.#outlivedLeases = new OutlivedLeases(run);
+    this.#spoiledRenewals = new SpoiledRenewals(run);
   }
 
   readonly on: Handlers = {
@@ -65,6 +68,7 @@ export class LockCoverage implements CoverageRule {
       this.#contention.closed(hold);
       for (const fault of this.#open) fault.left(hold);
       this.#outlivedLeases.closed(hold, line);
+      this.#spoiledRenewals.closed(hold, line);
     },
     opened: (hold) => this.#opened(hold),
     granted: (grant) => this.#granted(grant),
@@ -77,6 +81,9 @@ export class LockCoverage implements CoverageRule {
       this.#answered(event);
     },
     'info acquire': (event) => this.#answered(event),
+    'ok extend': (event) => this.#spoiledRenewals.answered(event),
+    'fail extend': (event) => this.#spoiledRenewals.answered(event),
+    'info extend': (event) => this.#spoiledRenewals.answered(event),
     // An optimistic lock keeps nobody out. Two contenders that read the same value contend for it.
     'ok read': (event) => {
       if (this.#compares && this.#sharedReads.isShared(event)) this.#contended += 1;
@@ -207,6 +214,7 @@ export class LockCoverage implements CoverageRule {
       values: { grants, attempts: this.#attempts, contended: this.#contended, lostUnmet: losses.length },
       gaps: [
         ...losses,
+        ...this.#spoiledRenewals.gaps,
         ...(isAvailable ? this.#contractUse.missing : []),
         ...(uncontended ? [uncontended] : []),
         ...faults.gaps,
