@@ -58,9 +58,9 @@ export const expectPairs = async (pairs: Batch, mode: 'local' | 'docker'): Promi
   for (const [index, pair] of pairs.entries()) if (isOnUsualTopology(pair)) DETAILS[nameOf(pair)]?.(runs[index] as RunResult);
 };
 
-const batchesOf = (group: Group): readonly Batch[] => {
+const batchesOf = (group: Group, isWanted: (pair: Pair) => boolean): readonly Batch[] => {
   const batches = new Map<string, Batch>();
-  for (const pair of PAIRS.filter((one) => groupOf(one) === group)) {
+  for (const pair of PAIRS.filter((one) => groupOf(one) === group && isWanted(one))) {
     // A machine may lack the servers of one mechanism, so each is a test of its own.
     const key = group === 'mechanisms' ? nameOf(pair) : `${pair.scenario.name} ${isOnUsualTopology(pair) || pair.topology}`;
     const earlier = batches.get(key);
@@ -70,9 +70,9 @@ const batchesOf = (group: Group): readonly Batch[] => {
 };
 
 /** Declares the tests of a group, on local processes. */
-export const testPairs = (group: Group): void => {
+export const testPairs = (group: Group, isWanted: (pair: Pair) => boolean = () => true): void => {
   expectNoLeftovers();
-  for (const pairs of batchesOf(group)) {
+  for (const pairs of batchesOf(group, isWanted)) {
     const [first] = pairs;
     const locks = pairs.map(({ lock }) => lock);
     const title = `${first.scenario.name} on ${locks.join(', ')}${isOnUsualTopology(first) ? '' : ` (${first.topology})`}`;
