@@ -27,6 +27,7 @@ export class HistoryWriter implements Disposable {
   readonly #options: HistoryWriterOptions;
   readonly #fd: number;
   #seq = 0;
+  #isClosed = false;
 
   constructor(options: HistoryWriterOptions) {
     this.#options = options;
@@ -35,6 +36,8 @@ export class HistoryWriter implements Disposable {
 
   /** @throws InfrastructureError, as `writeLine` does */
   append(body: Body, at: Nanos): void {
+    // The descriptor may belong to another run's history by now.
+    if (this.#isClosed) return;
     const { writer, incarnation, file, before } = this.#options;
     before?.();
     this.#seq += 1;
@@ -47,6 +50,7 @@ export class HistoryWriter implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    closeSync(this.#fd);
+    if (!this.#isClosed) closeSync(this.#fd);
+    this.#isClosed = true;
   }
 }
