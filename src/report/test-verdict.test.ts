@@ -102,6 +102,11 @@ describe('the parts of a test', () => {
     const merged = mergeParts([first, second]);
     expect([merged.troubles, scorecardOf(merged).test?.exitCode]).toEqual([[], exitCode]);
   });
+
+  it('keep the largest count of left-out requests', () => {
+    const parts = [3, 1].map((leftOut, index) => part(index + 1, [], { sweep: { ...sweep, leftOut } }));
+    expect(mergeParts(parts).test?.sweep.leftOut).toBe(3);
+  });
 });
 
 it('says how many requests the sweep has left out', () => {

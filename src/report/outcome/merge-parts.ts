@@ -80,19 +80,25 @@ const missingRunsInWords = (shard: number, { total }: Shard, part: Part | undefi
   return without === '' ? [] : [`${part.file}, ${which}: not all of its runs are there.${without}`];
 };
 
+const joinSweeps = (one: TestFacts['sweep'], other: TestFacts['sweep']): TestFacts['sweep'] => {
+  const leftOut = Math.max(one.leftOut ?? 0, other.leftOut ?? 0);
+  return {
+    ...one,
+    ...other,
+    // A part whose sweep did not begin has no requests, and its share is missing.
+    requests: Math.min(one.requests, other.requests),
+    ...(leftOut > 0 && { leftOut }),
+    trials: one.trials + other.trials,
+    tried: one.tried + other.tried,
+  };
+};
+
 const joinTests = (one: TestFacts, other: TestFacts): TestFacts => ({
   ...one,
   occasional: [...one.occasional, ...other.occasional],
   unfinished: [...one.unfinished, ...other.unfinished],
   isOutOfTime: one.isOutOfTime || other.isOutOfTime,
-  sweep: {
-    ...one.sweep,
-    ...other.sweep,
-    // A part whose sweep did not begin has no requests, and its share is missing.
-    requests: Math.min(one.sweep.requests, other.sweep.requests),
-    trials: one.sweep.trials + other.sweep.trials,
-    tried: one.sweep.tried + other.sweep.tried,
-  },
+  sweep: joinSweeps(one.sweep, other.sweep),
 });
 
 /** The runs are in the order of the command, as if one machine had made them all. */

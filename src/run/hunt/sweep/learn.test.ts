@@ -35,3 +35,7 @@ it('keeps each request of a phase in which traps count them', async () => {
 it('counts the requests beyond the limit of a phase', async () => {
   expect(await learn('working', 'A B C D E F G H I J A J')).toEqual({ shapes: 'A B C D E F G H', leftOut: 2 });
 });
+
+it('keeps the last requests of a start, and counts the earlier ones', async () => {
+  expect(await learn('starting', 'A B C D E F G H I J')).toEqual({ shapes: 'C D E F G H I J', leftOut: 2 });
+});

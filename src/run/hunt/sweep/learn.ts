@@ -97,8 +97,7 @@ const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Re
     seen.add(context);
     return true;
   };
-  // The lock's own requests come at the end of a start.
-  return phase === 'starting' ? numbered.filter(isNew).slice(-MOST_IN_PHASE) : numbered.filter(isNew);
+  return numbered.filter(isNew);
 };
 
 const effectsByShape = (events: readonly HistoryEvent[]): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
@@ -128,8 +127,10 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
     const heartbeat = isLong ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat') : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
     const kinds = distinct(others, phase);
-    leftOut += Math.max(0, kinds.length - MOST_IN_PHASE);
-    return [...kinds.slice(0, MOST_IN_PHASE), ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
+    // The lock's own requests come at the end of a start.
+    const kept = phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : kinds.slice(0, MOST_IN_PHASE);
+    leftOut += kinds.length - kept.length;
+    return [...kept, ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
       phase,
       ...(victim !== undefined && { victim }),
       ...(topic === 'other' && { isSetup: true as const }),
