@@ -63,6 +63,7 @@ module.exports = {
     doNotFollow: { path: 'node_modules' },
     // Modules as users write them, for libraries that are put beside them.
     exclude: { path: '^tests/(libraries|services)/.*\\.mjs$|^tests/services/[^/]+/lib/' },
+    skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default', 'types'] },

@@ -30,13 +30,14 @@ const names = historyNames();
 const isOld = (name: string): boolean => name.startsWith('before-the-tap/');
 const isOfPair = (name: string): boolean => name.startsWith('built-in/') || isOld(name);
 
-/** In compressed bytes. The longest ninth of the pairs would take about half of the time. */
-const LONG = 20_000;
-/** No other verdict of the default check depends on the checks `grant`, `release` and `thresholds` alone. */
+/** In compressed bytes. The long histories would take most of the time. */
+const LONG = 10_000;
+/** No other verdict of the default check depends on the checks `grant`, `release`, `thresholds` and `continuity` alone. */
 const NEEDED_BY_MUTANTS = [
   'before-the-tap/waiter-dies-early.etcd-service',
   'before-the-tap/late-release.single-plain-del',
   'before-the-tap/retry-storm-fixed.redlock-reacquire',
+  'built-in/lost-connection.postgres-session-reconnected',
 ];
 const isOnlyInFullCheck = (name: string): boolean =>
   (isOld(name) || (isOfPair(name) && storedSize(name) > LONG)) && !NEEDED_BY_MUTANTS.includes(name);

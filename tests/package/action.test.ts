@@ -1,4 +1,5 @@
 /** The steps of action.yml, run as GitHub's runner does. Scripts that report their call take the place of Node's versions, npm and the package. */
+// @module-tag full
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -17,34 +17,37 @@ afterEach(async () => {
   expect(await leftBehind()).toEqual([]);
 });
 
+/** Runs the scenario, and expects `check` to judge its folder alike. */
+const failover = async (lock: string, mode: RunResult['infra'], verdict: RunResult['verdict']): Promise<RunResult> => {
+  // All comes out as expected, so nothing is kept.
+  const flags = ['--infra', mode, '--retries', '0', '--json', '--keep', 'on-failure'];
+  using command = new RunningCommand(['run', '-s', 'failover', '-l', lock, ...flags]);
+  const { code, stdout, stderr } = await command.finished;
+  // An inconclusive run keeps its servers, which would fail the tests after this one.
+  const kept = [...stderr.matchAll(/redlock-chaos down (\S+)/g)].map(([, project = '']) => project);
+  for (const project of kept) await redlockChaos('down', project);
+  const run = runsOf(stdout)[0] as RunResult;
+  expectRun(run, { lock, verdict, asExpected: true, exitCode: 0, infra: mode, doubts: [] });
+  expect({ code, kept }).toEqual({ code: 0, kept: [] });
+  expect(JSON.parse(readFileSync(join(run.folder, 'result.json'), 'utf8'))).toEqual(run);
+  expect(existsSync(join(run.folder, 'logs', 'toxiproxy-nodes.log'))).toBe(true);
+  const again = await redlockChaos('check', run.folder, '--json');
+  expect(runsOf(again.stdout)).toEqual([{ ...run, phases: [], images: {}, versions: expect.anything() }]);
+  expect(again.code).toBe(0);
+  return run;
+};
+
 describe.each(MODES)('run in %s mode', (mode) => {
-  it('failover: Sentinel is violated as split-brain, Redlock holds, and that is what was expected', { tags: ['quick'] }, async () => {
-    // All comes out as expected, so nothing is kept.
-    const flags = ['--infra', mode, '--jobs', '1', '--retries', '0', '--json', '--keep', 'on-failure'];
-    using command = new RunningCommand(['run', '-s', 'failover', '-l', 'sentinel,redlock', ...flags]);
-    const { code, stdout, stderr } = await command.finished;
-    // An inconclusive run keeps its servers, which would fail the tests after this one.
-    const kept = [...stderr.matchAll(/redlock-chaos down (\S+)/g)].map(([, project = '']) => project);
-    for (const project of kept) await redlockChaos('down', project);
-    const [sentinel, redlock] = runsOf(stdout);
-    expectRun(sentinel, { lock: 'sentinel', verdict: 'violated', asExpected: true, exitCode: 0, infra: mode, doubts: [] });
-    expect(sentinel?.checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0]).toMatchObject({
-      class: 'split-brain',
-      counts: true,
-    });
-    expect(sentinel?.checks.find(({ name }) => name === 'ledger')?.verdict).toBe('fail');
-    expect(sentinel?.outcome.join(' ')).toMatch(/so the key never reached redis-[78]\. .*redis-[78] became the primary without the key/);
-    expectRun(redlock, { lock: 'redlock', verdict: 'holds', asExpected: true, doubts: [] });
-    expect(redlock?.checks.find(({ name }) => name === 'coverage')?.values).toMatchObject({ faults: 1, met: 1 });
-    expect({ code, kept }).toEqual({ code: 0, kept: [] });
-    for (const run of [sentinel, redlock]) {
-      const folder = run?.folder ?? '';
-      expect(JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))).toEqual(run);
-      expect(existsSync(join(folder, 'logs', 'toxiproxy-nodes.log'))).toBe(true);
-      const again = await redlockChaos('check', folder, '--json');
-      expect(runsOf(again.stdout)).toEqual([{ ...run, phases: [], images: {}, versions: expect.anything() }]);
-      expect(again.code).toBe(0);
-    }
+  it('failover: Sentinel is violated as split-brain', { tags: mode === MODES.at(-1) ? ['quick'] : [] }, async () => {
+    const { checks, outcome } = await failover('sentinel', mode, 'violated');
+    expect(checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0]).toMatchObject({ class: 'split-brain', counts: true });
+    expect(checks.find(({ name }) => name === 'ledger')?.verdict).toBe('fail');
+    expect(outcome.join(' ')).toMatch(/so the key never reached redis-[78]\. .*redis-[78] became the primary without the key/);
+  });
+
+  it('failover: Redlock holds', async () => {
+    const { checks } = await failover('redlock', mode, 'holds');
+    expect(checks.find(({ name }) => name === 'coverage')?.values).toMatchObject({ faults: 1, met: 1 });
   });
 
   it.each([

@@ -30,7 +30,7 @@ describe('lines about other things', () => {
     expect(await answerOn([[...turns(2), json(1, 'w0', { ...ORDERS, msg: 'got reply' })]])).toMatch(/^0/);
   });
 
-  it('do not hide the lock, however many come first', async () => {
+  it('do not hide the lock, however many come first', { tags: ['full'] }, async () => {
     const noise = Array.from({ length: 30_000 }, (_, index) =>
       text(index, `w${Math.floor(index / 2) % 2} ${index % 2 === 0 ? 'acquired' : 'released'} connection`),
     );
@@ -130,7 +130,7 @@ describe.each([2, 300])('a known worker with other words, after %i holds', (coun
       (at: number, who: string, did: string) => json(at, who, { ...ORDERS, msg: `the nightly import ${did} its slot` }),
     ],
     ['another field', turns(count), (at: number, who: string, did: string) => json(at, who, { ...ORDERS, message: `${did} job` })],
-  ])('prevents a pass only where it would overlap: %s', async (_, lines, write) => {
+  ])('prevents a pass only where it would overlap: %s', { tags: count > 2 ? ['full'] : [] }, async (_, lines, write) => {
     const log = (who: string, from: number, to: number) => [
       [...lines, write(last + from, who, 'took'), write(last + to, who, 'freed')].toSorted(),
     ];

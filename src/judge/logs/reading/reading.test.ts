@@ -127,7 +127,7 @@ describe('options', () => {
     expect(await answerOn([timed(...lines)], { enter: 'RUN', oncePer: parsePeriod('1d') })).toMatch(/^3: Nothing says which job/);
   });
 
-  it('that backtrack are stopped and named', { timeout: 60_000 }, async () => {
+  it('that backtrack are stopped and named', { tags: ['full'] }, async () => {
     await expect(answerOn([[`${'a'.repeat(60)}!`]], { enter: '(a+)+$' })).rejects.toThrow(/^--enter \(a\+\)\+\$: stopped .* at a\.log:1/);
   });
 });
@@ -146,7 +146,7 @@ describe('nothing is lost', () => {
   const [first = '', second = '', ...rest] = overlap((worker, did, at) => `${time(at)} w${worker} ${did} lock tax`);
   const turns = timed('w1 acquired lock tax', 'w1 released lock tax', 'w2 acquired lock tax', 'w2 released lock tax');
 
-  it('behind more NUL bytes than a line may have', async () => {
+  it('behind more NUL bytes than a line may have', { tags: ['full'] }, async () => {
     expect(await answerOn([[first, '\0'.repeat(17 << 20) + second, ...rest]])).toMatch(/^1: w1 and w2/);
   });
 

@@ -26,7 +26,7 @@ afterEach(() => {
 
 const isKnockAnswered = (limit: number): Promise<boolean> => new KnockedServer('link', address).answers(limit);
 
-it('a silent server is up while it accepts connections', async () => {
+it('a silent server is up while it accepts connections', { tags: ['full'] }, async () => {
   const server = new OtherServer('server', direct);
   await server.answered(30_000);
   silent.close();

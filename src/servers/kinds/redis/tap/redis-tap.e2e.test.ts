@@ -1,4 +1,3 @@
-// @module-tag quick
 /** The tap between real clients and a real Redis: what it records, its traps, and the faults of the link behind it. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
