@@ -36,7 +36,11 @@
   rows:
     - { on: single }
     - { on: sentinel }
-    - { on: sentinel, variant: renewing, setting: "`auto_renewal=True`" }
+    - on: sentinel
+      variant: renewing
+      setting: "`auto_renewal=True`"
+      examined:
+        "continuity:abandoned-renewal": { is: bug, section: python-redis-lock-one-error-ends-the-renewal }
 
 - name: pottery
   title: pottery

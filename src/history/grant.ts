@@ -18,7 +18,8 @@ export interface Theft {
 }
 
 export interface LeaseExtension {
-  readonly op: number;
+  /** Absent if only a watch saw it. */
+  readonly op?: number;
   readonly sentAt: Nanos;
   /** The end of the lease if the extension took effect. */
   end: Nanos;

@@ -1,14 +1,25 @@
 /** The key on which a hold rests: its entries where the servers are watched, and its sightings in snapshots. */
+
+import type { Begin } from '../model/event.ts';
 import { type Nanos, nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
-import { type Entry, expiryOf, renewalsOf } from './entries.ts';
+import { type Entries, type Entry, expiryOf, renewalsOf } from './entries.ts';
 import type { Hold } from './grant.ts';
-import type { RunState } from './run-state.ts';
+import type { ServerState } from './server-state.ts';
 import { isStored, keysWith } from './snapshots.ts';
 import { NEVER } from './time-span.ts';
+import type { Turns } from './turns.ts';
+
+/** The parts of the record that tie a hold to its key. */
+interface KeyRecord {
+  readonly begin: Begin;
+  readonly turns: Turns;
+  readonly entries: Entries;
+  readonly servers: ServerState;
+}
 
 /** The entries with which the servers granted this hold, even if they had ended before its `enter`. Empty without a watch. */
-export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: RunState): Entry[] => {
+export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecord): Entry[] => {
   const turn = turns.of(hold);
   const { earliestGrant, process, key, entered } = turn;
   // A change may be written late, and the request behind it never is. So a grant is an entry whose request was sent before the `enter`.
@@ -38,7 +49,7 @@ export interface WatchedLease {
 }
 
 /** Undefined if no watch saw the grant. */
-export const leaseOf = (hold: Hold, run: RunState): WatchedLease | undefined => {
+export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined => {
   const granted = grantedEntriesOf(hold, run);
   if (granted.length === 0) return undefined;
   const renewals = granted.flatMap((entry) => {
@@ -53,8 +64,20 @@ export const leaseOf = (hold: Hold, run: RunState): WatchedLease | undefined => 
   };
 };
 
+/**
+ * The end of a lease whose holder has given its key a new value; otherwise undefined. A contender follows its lease by the value of its grant, so
+ * only the watches see these renewals.
+ */
+export const rewrittenLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
+  const kept = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
+  if (!kept.flatMap(renewalsOf).some(({ what, adds }) => what === 'overwritten' && !adds)) return undefined;
+  const ends = new Map(kept.map((entry) => [entry.node, expiryOf(entry)]));
+  const end = [...ends.values()].toSorted((one, other) => other - one)[run.servers.grantsNeeded - 1];
+  return end === NEVER ? undefined : end;
+};
+
 /** The last renewal before this time that the lock confirmed, or a watch saw. */
-export const lastRenewalOf = (hold: Hold, before: Nanos, run: RunState): Nanos | undefined =>
+export const lastRenewalOf = (hold: Hold, before: Nanos, run: KeyRecord): Nanos | undefined =>
   hold.grant?.extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < before)?.sentAt ??
   leaseOf(hold, run)?.renewals.findLast((at) => at < before);
 

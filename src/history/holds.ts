@@ -13,8 +13,9 @@ import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { endedIncarnation, incarnationName } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
+import { CLOCK_ERROR } from '../model/tolerances.ts';
 import type { FaultSpans } from './fault-spans.ts';
-import { type Grant, type Hold, isPausedBy, replies, type Theft } from './grant.ts';
+import { type Grant, type Hold, isPausedBy, type LeaseExtension, possibleLeaseEnd, replies, type Theft } from './grant.ts';
 import { LastSign, OpenHold } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
@@ -143,6 +144,14 @@ export class Holds {
   /** Whether another contender was granted this value of the hold's key. */
   isRivalToken(value: string, { key, contender }: Hold): boolean {
     return (this.#keys.get(key)?.tokens.get(value) ?? contender) !== contender;
+  }
+
+  /** Adds a renewal that a watch saw, unless the lock has reported it. */
+  renewed(grant: Grant, renewal: Required<Pick<LeaseExtension, 'sentAt' | 'answeredAt' | 'end'>>): void {
+    const end = Math.min(renewal.end, this.#leaseEndFrom(renewal.sentAt));
+    if (end <= possibleLeaseEnd(grant, NEVER) + CLOCK_ERROR) return;
+    grant.extensions.push({ ...renewal, end, confirmed: true, answers: [] });
+    grant.leaseEnd = Math.min(end, grant.releaseConfirmedAt);
   }
 
   /** Holds without an end and operations without an outcome, as of the last line. */
@@ -415,7 +424,8 @@ export class Holds {
     const { supersededHold } = state;
     if (supersededHold?.key === event.key && supersededHold.op === event.op && hold.op !== event.op) return undefined;
     hold.lossReported = event.lost === true;
-    hold.leaseEnd = event.leaseEnd;
+    // The contender does not know of renewals that only a watch saw.
+    if (!hold.grant?.extensions.some(({ op }) => op === undefined)) hold.leaseEnd = event.leaseEnd;
     if (event.left) hold.abandoned = this.#isBeingKilled(event) ? 'killed' : 'left';
     else hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign);
     this.#close(state, hold, 'exit', { at: event.at, line });

@@ -11,6 +11,7 @@ import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
+import { rewrittenLeaseEndOf } from './held-key.ts';
 import { type Hold, type HoldChange, Holds } from './holds.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
@@ -88,10 +89,19 @@ export class RunState {
     this.turns.see(event, line);
     this.traffic.see(event, line);
     this.entries.see(event, line);
+    if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
     const change = this.holds.observe(event, line);
     if (this.begin.application) this.#followAnswers(event, change?.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;
+  }
+
+  #followRenewal({ key, by, request, at }: EventOf<'change'>): void {
+    for (const hold of this.holds.open(key)) {
+      if (!hold.grant || processOf(hold.contender) !== by) continue;
+      const end = rewrittenLeaseEndOf(hold, this);
+      if (end !== undefined) this.holds.renewed(hold.grant, { sentAt: this.traffic.exchange(request)?.at ?? at, answeredAt: at, end });
+    }
   }
 
   #followAnswers(event: HistoryEvent, opened: Hold | undefined): void {

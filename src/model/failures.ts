@@ -30,7 +30,7 @@ export const CHECKS = {
   continuity: {
     decides: 'safety',
     requires: 'no holder extends a lock that it has lost',
-    harm: { rank: 6, text: 'a lost lock is renewed' },
+    harm: { rank: 6, text: 'a holder loses its lock' },
   },
   release: {
     decides: 'safety',
@@ -287,6 +287,12 @@ export const BREACHES = {
     duty: 'keep it',
     title: 'It stops renewing, although nothing is in its way',
     advice: 'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
+    endsLock: true,
+  },
+  'continuity:abandoned-renewal': {
+    duty: 'keep it',
+    title: 'One failed renewal ends all renewals, and its holder is not told',
+    advice: 'Catch the error, and try again while the lease lasts. If no renewal succeeds, tell the holder: a program prints `lost KEY`.',
     endsLock: true,
   },
   'continuity:shrinking-lease': {

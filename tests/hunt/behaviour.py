@@ -32,11 +32,15 @@ class Hold:
     def renew(self):
         while not self.done.wait(LEASE / 3):
             sent = time.monotonic()
-            with suppress(RedisError):
+            try:
                 if not redis.eval(RENEW, 1, KEY, self.token, TTL):
                     self.safe_until = 0
                 elif BUG != "needless-loss":
                     self.safe_until = sent + 0.9 * LEASE
+            except RedisError:
+                if BUG == "abandoned-renewal":
+                    self.safe_until = float("inf")
+                    return
         if BUG == "late-report":
             time.sleep(LEASE / 2)
             if hold is self:

@@ -1,19 +1,15 @@
 /** Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an earlier one. */
 
-import type { Entry } from '../../history/entries.ts';
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/grant.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Exchange } from '../../history/traffic.ts';
-import type { HeldTurn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
-import { nanos } from '../../model/time.ts';
-import { nearlyAll, OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
+import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
+import { abandonedRenewal, shrinkingLease, stoppedRenewing } from './keep-renewing.ts';
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
@@ -54,98 +50,6 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   };
 };
 
-/** The requests that kept an entry alive during a hold. */
-const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, run: RunState): Exchange[] => {
-  const end = Math.min(entry.to, exited?.at ?? run.entries.end);
-  const heartbeats = entry.created.ephemeral
-    ? run.traffic.sentBy(process, entered.at, end).filter(({ topic }) => topic === 'heartbeat')
-    : [];
-  return [
-    ...renewalsOf(entry).flatMap(({ exchange }) => (exchange && exchange.at > entered.at && exchange.at < end ? exchange : [])),
-    ...heartbeats,
-  ];
-};
-
-/** A request that a holder sent by itself after its key had expired, and that changed nothing: a renewal that came too late. */
-const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | undefined => {
-  const { process, entered, exited } = turn;
-  if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) return undefined;
-  const isAlone = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
-  if (!turn.asked || !isAlone || run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0) return undefined;
-  const since = entry.ended.earliestAt;
-  return run.traffic.lockRequestsOf(process, since, exited.at).find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
-};
-
-const stoppedRenewing = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
-  const { asker, process, key, from, entered } = turn;
-  if (change.what !== 'expired' || turn.isExtendedOnDemand || workedOnAfter(turn, change.at, run) <= 0) return undefined;
-  const renewals = keepAlives(entry, turn, run);
-  const since = renewals.at(-1)?.at ?? entered.at;
-  const isUndisturbed =
-    run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
-    run.pauses.withTap(process, from, change.at) < (change.at - since) / 10 &&
-    run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
-  if (!isUndisturbed || change.at - since < nearlyAll(run.lock.lease ?? run.lock.session ?? 0)) return undefined;
-  // A lock may limit its renewals on purpose. So another hold must show that it renews more often, and sooner.
-  for (const earlier of run.turns.held.filter((other) => other.entered.at < entered.at && other.process === process)) {
-    const [kept] = run.entries.ofTurn(earlier, earlier.entered.at);
-    const inTime = kept && keepAlives(kept, earlier, run)[renewals.length];
-    const isSilent = run.traffic.lockRequestsOf(process, entered.at, turn.exited?.at ?? run.entries.end).length === 0;
-    const renewal = inTime ?? (kept && isSilent ? lateRenewal(kept, earlier, run) : undefined);
-    // A holder that was paused renews late, so this hold must have lasted for as long.
-    const timeToRenew = inTime ? change.at - entered.at : workedOnAfter(turn, entered.at, run);
-    if (!renewal || renewal.at - earlier.entered.at > timeToRenew) continue;
-    return {
-      name: 'continuity:stopped-renewing',
-      contenders: [asker],
-      key,
-      text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had ${inTime ? 'renewed the key' : 'sent a request during its work, and found the key gone'}.`,
-      proof: [
-        exchangeLine(renewal, inTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired'),
-        changeLine(entry.created),
-        ...enterLine(turn),
-        changeLine(change, 'no renewal was sent'),
-      ],
-    };
-  }
-  return undefined;
-};
-
-/** So many renewals in a row show a trend. */
-const TREND = 3;
-
-/** A delayed renewal shortens the lease once, and a lock that limits its holds stops moving the expiry. Neither is this. */
-const shrinkingLease = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
-  const { asker, process, key, entered } = turn;
-  const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) => (write.ttl ? [{ write, left: nanos(write.ttl) }] : []));
-  const [first, last] = [writes[0], writes.at(-1)];
-  const hasRunOut = change.what === 'expired' || (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
-  if (!first || !last || writes.length <= TREND || !hasRunOut) return undefined;
-  const steps = writes.slice(1).map(({ write, left }, index) => {
-    const before = writes[index] ?? first;
-    return { passed: write.at - before.write.at, lost: before.left - left };
-  });
-  const trend = steps.slice(-TREND);
-  const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
-  // The key ran out before its next renewal was due.
-  const wasDueLater = last.left < Math.max(...trend.map(({ passed }) => passed)) && last.left < 0.8 * first.left;
-  const isUndisturbed =
-    run.faults.disturbing(process, 'servers', entered.at, change.at).every(({ kind }) => effectsOf(kind).delaysLinks) &&
-    run.pauses.withTap(process, entered.at, change.at) < (first.left - last.left) / 2;
-  if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
-  return {
-    name: 'continuity:shrinking-lease',
-    contenders: [asker],
-    key,
-    text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.left)} to ${span(0, last.left)} and ran out.`,
-    proof: [
-      ...enterLine(turn),
-      ...[first, ...writes.slice(-2)].map(({ write, left }) => changeLine(write, `${span(0, left)} left`)),
-      changeLine(change, 'the lock is lost'),
-    ],
-  };
-};
-
 /** A holder takes a reentrant lock twice, and releases it once before it enters. If the outer lease has expired by then, any lock is free. */
 const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const turn = run.turns.of(hold);
@@ -181,5 +85,6 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
 
 export function* keepIt(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
   if (run.contract.reentrant) for (const hold of run.holds.all) yield innerRelease(hold, run);
-  for (const loss of losses) yield shrinkingLease(loss, run) ?? earlyRelease(loss, run) ?? stoppedRenewing(loss, run);
+  for (const loss of losses)
+    yield shrinkingLease(loss, run) ?? earlyRelease(loss, run) ?? stoppedRenewing(loss, run) ?? abandonedRenewal(loss, run);
 }

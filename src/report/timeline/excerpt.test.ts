@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { checkHistory } from '../../judge/check-history.ts';
+import { CREATED, Talk } from '../../judge/duties/talk.fixture.ts';
 import { millis } from '../../model/time.ts';
 import { result } from '../result.fixture.ts';
 import { timelineOf } from './excerpt.ts';
@@ -71,4 +72,14 @@ it('what would fill the memory is not drawn', { tags: ['full'] }, async () => {
   const story = new HistoryBuilder().turn('c1').line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
   for (let more = 0; more < 3; more += 1) story.line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
   expect((await draw(story)).timeline).toBeUndefined();
+});
+
+it.each([
+  ['its holder', 'c1', false],
+  ['a rival', 'c2', true],
+])('a new value from %s decides whether a hold is past its lease', async (_, writer, isPast) => {
+  const story = new Talk({ ttl: 1_000 }).send('c1', 'SET', 'OK', CREATED).acquireAndEnter('c1').wait(700);
+  story.send(writer, 'renew', '1', { what: 'overwritten', value: 'next', ttl: 1_000 }).wait(700).exitAndRelease('c1');
+  const { timeline } = await draw(story);
+  expect(timeline?.keys[0]?.lanes[0]?.segments.some(({ kind }) => kind === 'past-lease')).toBe(isPast);
 });

@@ -38,6 +38,9 @@ export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOS
   const overlap = decisiveOverlap(checks)?.lines;
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
   const [whole, before, excerpt] = [new KeptLines(most), new KeptLines(most), new KeptLines(most)];
+  // Only the tap's lines show renewals that change the key's value.
+  const withTap = new KeptLines(most);
+  let needsTap = false;
   const leadIn: Buffer[] = [];
   let [line, after] = [0, 0];
   let begun = false;
@@ -49,6 +52,8 @@ export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOS
   await eachLine(bytes, (data, from, to) => {
     line += 1;
     const text = data.subarray(from, to);
+    withTap.add(text);
+    needsTap ||= withTap.lines !== undefined && text.includes('"what":"overwritten"');
     if (isTapLine(text.toString('latin1', 0, 20))) return;
     whole.add(text);
     if (line > last) after += 1;
@@ -56,7 +61,7 @@ export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOS
     if (line >= first) for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
     else if (leadIn.push(Buffer.from(text)) > AROUND) skip(leadIn.shift() as Buffer);
   });
-  if (whole.lines) return buildTimeline(await eventsIn(whole.lines));
+  if (whole.lines) return buildTimeline(await eventsIn((needsTap && withTap.lines) || whole.lines));
   if (!overlap || !excerpt.lines || !before.lines) return undefined;
   return buildTimeline(await eventsIn(excerpt.lines), await eventsIn(before.lines));
 };

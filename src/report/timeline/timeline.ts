@@ -2,6 +2,7 @@
 
 import type { Hold } from '../../history/holds.ts';
 import { RunState } from '../../history/run-state.ts';
+import { TAP } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/life.ts';
@@ -51,7 +52,7 @@ export const workloadStart = (events: Iterable<HistoryEvent>): Nanos => {
 const COMPARED = 50;
 
 const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
-  type === 'death' || type === 'kill' || (writer !== 'conductor' && type !== 'started' && type !== 'stopped');
+  type === 'death' || type === 'kill' || (writer !== 'conductor' && writer !== TAP && type !== 'started' && type !== 'stopped');
 
 /** `before`: for an excerpt, the beginning of the history, and the faults before the excerpt. */
 export const buildTimeline = (events: Iterable<HistoryEvent>, before: readonly HistoryEvent[] = []): Timeline => {

@@ -9,6 +9,9 @@ import type { Watch } from '../watch.ts';
 /** `idle`: it waits at its acquire gate. `busy`: it starts, releases the lock, or is between two attempts. */
 type Activity = 'idle' | 'asking' | 'inside' | 'busy';
 
+/** `renewals`: of the lock or its session, during a hold. `requests`: about the lock. `heartbeats`: of a session that holds the lock. */
+type Counted = 'enters' | 'renewals' | 'requests' | 'heartbeats';
+
 export class Cast {
   /** The writer of the last `enter`. */
   lastHold: string | undefined;
@@ -19,8 +22,13 @@ export class Cast {
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
-  /** How often each contender has entered, renewed its lock or session during a hold, and sent a request about the lock. */
-  readonly #counts = { enters: new Map<string, number>(), renewals: new Map<string, number>(), requests: new Map<string, number>() };
+  /** By contender. */
+  readonly #counts: Record<Counted, Map<string, number>> = {
+    enters: new Map(),
+    renewals: new Map(),
+    requests: new Map(),
+    heartbeats: new Map(),
+  };
 
   constructor(contenders: ContenderControl, watch: Watch, signal: AbortSignal) {
     this.#contenders = contenders;
@@ -60,7 +68,9 @@ export class Cast {
         return;
       case 'request':
         if (event.topic === 'lock') this.#count('requests', event.by);
-        if (event.topic === 'heartbeat' && this.#holdsBySession(event.by)) this.#count('renewals', event.by);
+        if (event.topic !== 'heartbeat' || !this.#holdsBySession(event.by)) return;
+        this.#count('heartbeats', event.by);
+        this.#count('renewals', event.by);
         return;
       case 'change':
         if ((event.what === 'renewed' || event.what === 'overwritten') && !event.replicated && event.by && this.is(event.by, 'inside'))
@@ -72,12 +82,12 @@ export class Cast {
     return this.is(name, 'inside') && this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
   }
 
-  #count(what: 'enters' | 'renewals' | 'requests', name: string): void {
+  #count(what: Counted, name: string): void {
     this.#counts[what].set(name, this.count(what, name) + 1);
   }
 
   /** Without a name: of all contenders. */
-  count(what: 'enters' | 'renewals' | 'requests', name?: string): number {
+  count(what: Counted, name?: string): number {
     const counts = this.#counts[what];
     return name === undefined ? [...counts.values()].reduce((sum, count) => sum + count, 0) : (counts.get(name) ?? 0);
   }

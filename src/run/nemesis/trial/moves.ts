@@ -5,6 +5,7 @@ import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
 import { rivalOf, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
+import { failsRequest } from '../../faults/at-request.ts';
 import { type Aftermath, SENT, type Setting, START_LIMIT } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
@@ -60,6 +61,13 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
       if (!(await cast.until(() => hasLeft() || cast.count('requests', victim) > requests, ttl))) return;
     }
     await cast.until(hasLeft, REACTION);
+  };
+
+  /** A holder whose renewal has failed stays until it sends the next one. */
+  const resumeRenewal = async (): Promise<void> => {
+    const sent = (): number => cast.count('requests', victim) + cast.count('heartbeats', victim);
+    const before = sent();
+    await cast.until(() => !cast.is(victim, 'inside') || sent() > before, aftermath.patience);
   };
 
   /** Under a fault of the servers, a second attempt meets what a failed one has left. */
@@ -127,7 +135,10 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
     async afterFault(trial) {
       const { phase, lasts = 'moment' } = trial;
       if (trial.race) await pause(SENT, signal);
-      if (phase === 'holding' && lasts !== 'moment' && aftermath.renews) await renewAgain();
+      const isRenewing = phase === 'holding' && aftermath.renews;
+      if (isRenewing && lasts !== 'moment') await renewAgain();
+      // With a sibling, no hold outlasts its lease.
+      else if (isRenewing && failsRequest(trial.fault) && !trial.sibling && cast.hasEntry(victim)) await resumeRenewal();
       // A waiter may have to connect again.
       else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
       else await cast.until(isVictimDone, stay(MOMENT));
