@@ -3,9 +3,11 @@
  * What comes after that is tested where the servers are.
  */
 // @module-tag full
+
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,7 +30,8 @@ const ELSEWHERE = /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b
 
 const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter((command) => !ELSEWHERE.test(command));
 
-const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+/** The default check loads this file and runs none of its hooks, so only a hook may create the folder. */
+const folder = join(tmpdir(), `rlc-test-${randomUUID()}`);
 const place = (...path: readonly string[]): string => join(folder, ...path);
 
 /** Somebody's server, which hangs up on whoever comes. */
@@ -38,6 +41,7 @@ const strangersAddress = (): string => `127.0.0.1:${(stranger.address() as Addre
 const before = { folder: process.cwd(), title: process.title, exitCode: process.exitCode };
 
 beforeAll(async () => {
+  mkdirSync(folder);
   await once(stranger.listen(0, '127.0.0.1'), 'listening');
   for (const name of ['programs', 'parts', 'reports', '.redlock-chaos', 'node_modules']) mkdirSync(place(name));
   for (const name of ['python', 'node', 'uvicorn']) writeFileSync(place('programs', name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
