@@ -221,9 +221,9 @@ describe('keep it', () => {
     leases.reduce((talk, ttl) => talk.wait(500).send('c1', 'renew', '1', { what: 'renewed', ttl }), new Talk().take('c1'));
   const secondHold = () => new Talk().take('c1').wait(300).send('c1', 'renew', '1', RENEWED).give('c1').take('c1');
   const afterLateRenewal = () => new Talk().take('c1').wait(1_000).change(EXPIRED).send('c1', 'renew', '0').give('c1').take('c1');
-  const renewing = () => new Talk({ renewed: true }).take('c1').wait(300);
+  const renewing = () => renewedWith(1_000, 1_000).give('c1').take('c1').wait(500);
   const afterError = (kind = 'server-error') => renewing().during('c1>redis-1', (talk) => talk.send('c1', 'renew', 'READONLY'), kind);
-  const expired = (talk: Talk) => talk.wait(700).change(EXPIRED);
+  const expired = (talk: Talk) => talk.wait(500).change(EXPIRED);
   const afterOutage = () => heldOnThree().during('c1>redis-2', (talk) => talk.wait(50));
   const givenUp = (talk: Talk) => onEach(talk, THREE.slice(1), 'c1', 'DEL', '1', DELETED).lose('c1');
   judge([
@@ -275,9 +275,33 @@ describe('keep it', () => {
       'continuity:abandoned-renewal',
     ],
     ['it still waits for the reply to its renewal', () => expired(renewing().send('c1', 'renew', undefined)).wait(6_000)],
+    [
+      'a late reply ends its renewals',
+      () =>
+        expired(
+          renewing()
+            .send('c1', 'renew', undefined)
+            .during('c1>redis-1', (talk) => talk.wait(250), 'late-reply')
+            .answer('c1', '1'),
+        ).wait(6_000),
+      'continuity:abandoned-renewal',
+    ],
+    [
+      'it never renews, and a look at its key fails',
+      () => expired(new Talk().take('c1').wait(500).send('c1', 'GET', 'LOADING')).wait(6_000),
+    ],
+    [
+      'it renews only once in any hold',
+      () =>
+        expired(
+          secondHold()
+            .wait(500)
+            .during('c1>redis-1', (talk) => talk.send('c1', 'renew', 'READONLY'), 'server-error'),
+        ).wait(6_000),
+    ],
     ['it tells its holder after the error', () => expired(afterError()).wait(1_000).lose('c1').wait(6_000)],
     ['it backs off after the error', () => expired(afterError()).wait(4_000).send('c1', 'renew', '0').wait(6_000)],
-    ['its retry succeeds, and is its last renewal', () => expired(afterError().send('c1', 'renew', '1', RENEWED).wait(300)).wait(6_000)],
+    ['its retry succeeds, and is its last renewal', () => expired(afterError().send('c1', 'renew', '1', RENEWED).wait(500)).wait(6_000)],
     ['the error came with an outage', () => expired(afterError('refuse')).wait(6_000)],
     ['its renewals fall behind', () => renewedWith(850, 700, 550, 400).wait(400).change(EXPIRED), 'continuity:shrinking-lease'],
     ['one renewal was delayed', () => renewedWith(1_000, 1_000, 1_000, 400).wait(400).change(EXPIRED)],

@@ -69,17 +69,28 @@ export const stoppedRenewing = ({ turn, entry, change }: WatchedLoss, run: RunSt
   return undefined;
 };
 
-/** The holder's last attempt to renew, if it got an error or lost its connection. An attempt may have several requests. */
+/** The holder's last attempt to renew, if it got an error or met a fault. An attempt may have several requests. */
 const failedLastRenewal = ({ turn: { process, entered, exited }, entry }: WatchedLoss, run: RunState): Exchange | undefined => {
   const end = exited?.at ?? run.entries.end;
   const sent = run.traffic
     .sentBy(process, entered.at, end)
     .filter(({ topic }) => topic === 'lock' || (topic === 'heartbeat' && entry.created.ephemeral));
   const attempt = sent.filter(({ at }) => at > (sent.at(-1)?.at ?? 0) - REACTION_TIME);
-  const failed = attempt.findLast(({ at, reply }) => (reply ? reply.error : run.traffic.disconnectsOf(process, at, entry.to).length > 0));
+  // A client may have given up a request that a fault has delayed.
+  const hasFailed = ({ at, reply }: Exchange): boolean =>
+    reply?.error === true || run.faults.disturbing(process, 'links', at, reply?.at ?? entry.to).length > 0;
+  const failed = attempt.findLast(hasFailed);
   const isMadeUp = ({ node, line, topic, changes }: Exchange): boolean =>
     node === failed?.node && line > failed.line && (topic === 'heartbeat' || changes.length > 0);
   return attempt.some(isMadeUp) ? undefined : failed;
+};
+
+/** A lock may limit its renewals on purpose. So another hold must show one more than this holder has tried. */
+const renewsMoreOften = ({ turn, entry }: WatchedLoss, failed: Exchange, run: RunState): boolean => {
+  const tried = new Set([...keepAlives(entry, turn, run), failed]).size;
+  return run.turns.held.some((other) =>
+    run.entries.ofTurn(other, other.entered.at).some((kept) => new Set(keepAlives(kept, other, run)).size > tried),
+  );
 };
 
 /** After a failed renewal, a lock may try again or tell its holder. It gets a lease and a back-off for either. */
@@ -87,19 +98,19 @@ export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation |
   const { turn, change } = loss;
   const { asker, process, key, entered } = turn;
   const lease = run.lock.lease ?? run.lock.session;
-  if (change.what !== 'expired' || !run.lock.renews || lease === undefined || turn.isExtendedOnDemand) return undefined;
+  if (change.what !== 'expired' || lease === undefined || turn.isExtendedOnDemand) return undefined;
   const failed = failedLastRenewal(loss, run);
   if (!failed || failed.at > change.earliestAt || workedOnAfter(turn, change.at, run) <= BUSY_DELAY) return undefined;
   const silence = workedOnAfter(turn, failed.at, run);
   const wasBrief = run.faults
     .disturbing(process, 'servers', entered.at, turn.exited?.at)
     .every(({ kind, healedAt }) => effectsOf(kind).atRequest && healedAt < change.at);
-  if (!wasBrief || silence <= lease + BACKOFF) return undefined;
+  if (!wasBrief || silence <= lease + BACKOFF || !renewsMoreOften(loss, failed, run)) return undefined;
   return {
     name: 'continuity:abandoned-renewal',
     contenders: [asker],
     key,
-    text: `One renewal of ${asker} failed. It sent no other in the next ${span(0, silence)}, so its key expired, and it worked on.`,
+    text: `One renewal of ${asker} ${failed.reply && !failed.reply.error ? 'was delayed' : 'failed'}. It sent no other in the next ${span(0, silence)}, so its key expired, and it worked on.`,
     proof: [...enterLine(turn), exchangeLine(failed, 'the last renewal'), changeLine(change), ...endLine(turn)],
   };
 };

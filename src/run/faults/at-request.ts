@@ -11,9 +11,6 @@ export interface SprungTrap {
 
 export const isServerError = (fault: unknown): fault is ServerError => SERVER_ERRORS.some((error) => error === fault);
 
-/** The client gets an error in place of its reply. */
-export const failsRequest = (fault: unknown): boolean => fault === 'close-before' || fault === 'close-after' || isServerError(fault);
-
 export const heldFor = (fault: RequestFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 

@@ -5,7 +5,6 @@ import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
 import { rivalOf, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
-import { failsRequest } from '../../faults/at-request.ts';
 import { type Aftermath, SENT, type Setting, START_LIMIT } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
@@ -63,11 +62,11 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
     await cast.until(hasLeft, REACTION);
   };
 
-  /** A holder whose renewal has failed stays until it sends the next one. */
+  /** A holder whose renewal has met a fault stays until it sends the next one. If it sends none, the rival enters and shows two renewals. */
   const resumeRenewal = async (): Promise<void> => {
     const sent = (): number => cast.count('requests', victim) + cast.count('heartbeats', victim);
     const before = sent();
-    await cast.until(() => !cast.is(victim, 'inside') || sent() > before, aftermath.patience);
+    await cast.until(() => !cast.is(victim, 'inside') || sent() > before, Math.max(aftermath.patience, aftermath.expiry + 2 * ttl));
   };
 
   /** Under a fault of the servers, a second attempt meets what a failed one has left. */
@@ -138,7 +137,8 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
       const isRenewing = phase === 'holding' && aftermath.renews;
       if (isRenewing && lasts !== 'moment') await renewAgain();
       // With a sibling, no hold outlasts its lease.
-      else if (isRenewing && failsRequest(trial.fault) && !trial.sibling && cast.hasEntry(victim)) await resumeRenewal();
+      else if (isRenewing && typeof trial.fault === 'string' && !trial.sibling && !trial.race && cast.hasEntry(victim))
+        await resumeRenewal();
       // A waiter may have to connect again.
       else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
       else await cast.until(isVictimDone, stay(MOMENT));
