@@ -274,7 +274,10 @@ describe('keep it', () => {
       () => expired(renewing().send('c1', 'renew', undefined).disconnect('c1')).wait(6_000),
       'continuity:abandoned-renewal',
     ],
-    ['it still waits for the reply to its renewal', () => expired(renewing().send('c1', 'renew', undefined)).wait(6_000)],
+    [
+      'the fault outlasts its key',
+      () => renewing().send('c1', 'renew', undefined).during('c1>redis-1', expired, 'late-request').wait(6_000),
+    ],
     [
       'a late reply ends its renewals',
       () =>
