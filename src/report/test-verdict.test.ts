@@ -40,6 +40,8 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
   ['an ignored bug', [BUG], { ignored: ['mutual-exclusion:split-brain'] }, 0],
   ['a sweep that does not apply', [], { sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no links' } }, 0],
   ['a bug', [BUG, STALL], {}, 1],
+  ['a bug that its scenario tolerates', [{ ...BUG, asExpected: true, exitCode: 0 }], {}, 1],
+  ['a limit that its scenario tolerates', [{ ...LIMIT, asExpected: true, exitCode: 0 }], {}, 0],
   ['a bug beside an ignored one', [BUG, STALL], { ignored: ['mutual-exclusion:split-brain'] }, 2],
   ['a failure of unknown cause', [{ ...BUG, causeUnknown: true }], { ignored: ['mutual-exclusion:split-brain'] }, 1],
   ['a required question that is not survived', [], { required: ['long-work'] }, 1],

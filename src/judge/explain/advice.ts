@@ -48,8 +48,10 @@ const checkAdvice = (name: string, checks: readonly CheckResult[]): string | und
 type Judged = Pick<RunResult, 'asExpected' | 'accepted' | 'mistakes' | 'checks'>;
 
 /** The findings that are charged to the lock. A failure that the scenario is there to show has none. */
-const chargesOf = ({ asExpected, accepted, mistakes = [], checks }: Judged): Finding[] => {
-  if (asExpected && accepted === undefined) return [];
+const chargesOf = ({ asExpected, accepted, mistakes = [], checks }: Judged, { run }: Facts): Finding[] => {
+  const { expectation } = run.begin;
+  const isOnlyTolerated = accepted !== undefined || (expectation.kind === 'violations' && expectation.required.length === 0);
+  if (asExpected && !isOnlyTolerated) return [];
   return checks
     .flatMap((check) => (check.name === 'thresholds' ? [] : check.findings))
     .filter((finding) => finding.counts && mistakes.includes(violationInWords(finding)));
@@ -57,7 +59,7 @@ const chargesOf = ({ asExpected, accepted, mistakes = [], checks }: Judged): Fin
 
 export const remedyOf = (judged: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
   const remedy = adviceOn(judged, overlap, facts);
-  const charges = chargesOf(judged);
+  const charges = chargesOf(judged, facts);
   return remedy.precaution || charges.length === 0 || provesBug(charges, facts) ? remedy : { causeUnknown: true };
 };
 

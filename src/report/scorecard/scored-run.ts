@@ -90,11 +90,16 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
   };
 };
 
-/** `test` passes a limit, a missing precaution and an ignored bug. A required question fails by itself, and not through its runs. */
+/**
+ * `test` passes a limit, a missing precaution and an ignored bug. Any other bug fails it, even in a scenario that tolerates the violation.
+ * A required question fails by itself, and not through its runs.
+ */
 export const inTest = (run: ScoredRun, { ignored }: Pick<TestFacts, 'ignored'>): ScoredRun => {
-  const { failureClass, mistakes } = run;
+  const { failureClass, mistakes, word, result, index } = run;
   const isIgnored = failureClass === 'bug' && mistakes.length > 0 && mistakes.every(({ name }) => ignored.includes(name));
-  return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? { ...run, status: 'passed' } : run;
+  if (failureClass === 'limit' || failureClass === 'precaution' || isIgnored) return { ...run, status: 'passed' };
+  const isToleratedBug = word === 'KNOWN UNSAFE' && mistakes[0]?.kind === 'bug';
+  return isToleratedBug ? scoredRun({ ...result, asExpected: false, exitCode: EXIT.violated }, index) : run;
 };
 
 export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>
