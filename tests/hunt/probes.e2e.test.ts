@@ -16,7 +16,7 @@ const TRIALS: Readonly<Record<string, Trial>> = {
   'release:other-name': { phase: 'holding', probe: 'names' },
   'residue:growing-lease': { phase: 'holding', probe: 'takeover' },
   'residue:revived-key': { phase: 'holding', request: 1, fault: 'late-request', race: true, rival: 'gone' },
-  'continuity:abandoned-renewal': { phase: 'holding', request: 1, fault: 'READONLY' },
+  'continuity:abandoned-renewal': { phase: 'holding', request: 1, fault: 'close-before' },
 };
 
 const mistakesIn = async (trials: readonly Trial[], bug: string): Promise<readonly string[]> => {
