@@ -23,6 +23,8 @@ export interface Entry {
   readonly created: Change;
   /** Later changes that left it with its owner. */
   readonly updates: Change[];
+  /** Its owner has replaced its value. */
+  isRewritten?: true;
   /** Absent if it was still there when the watch ended. A write that marks it as free counts as `deleted`. */
   ended?: Change;
   /** What its owner's fields of the key said when one of them was last written. Absent if no value is recorded. */
@@ -198,6 +200,7 @@ export class Entries {
       return;
     }
     const hasNewContent = isWrite || (entry !== undefined && score !== undefined && score !== latestOf(entry).score);
+    if (isUpdate && isWrite && !adds) entry.isRewritten = true;
     if (isUpdate) entry.updates.push(change);
     else if (entry) close(entry, change, open);
     if (isWrite && !isUpdate) open.set(name, this.#create(change));

@@ -70,7 +70,7 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
  */
 export const rewrittenLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
   const kept = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
-  if (!kept.flatMap(renewalsOf).some(({ what, adds }) => what === 'overwritten' && !adds)) return undefined;
+  if (!kept.some(({ isRewritten }) => isRewritten)) return undefined;
   const ends = new Map(kept.map((entry) => [entry.node, expiryOf(entry)]));
   const end = [...ends.values()].toSorted((one, other) => other - one)[run.servers.grantsNeeded - 1];
   return end === NEVER ? undefined : end;
