@@ -2,12 +2,13 @@
 
 /** The folders in a folder, the lowest first. Those of one level do not import each other. */
 const LEVELS = {
-  src: [['model'], ['history'], ['servers'], ['locks', 'judge'], ['report'], ['run'], ['cli']],
+  src: [['model'], ['history'], ['servers'], ['locks', 'judge'], ['logs'], ['report'], ['run'], ['cli']],
   'src/servers': [['runtime'], ['links'], ['kinds']],
   'src/locks': [['built-in'], ['custom'], ['contender']],
-  'src/judge': [['checkers'], ['duties'], ['cause'], ['verdict'], ['baseline'], ['explain'], ['logs']],
-  'src/run': [['faults'], ['nemesis'], ['planning'], ['testbed'], ['service'], ['preflight', 'conductor'], ['hunt']],
-  'src/judge/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
+  'src/judge': [['checkers'], ['duties'], ['cause'], ['verdict'], ['baseline'], ['explain']],
+  'src/run': [['faults'], ['nemesis'], ['application/stories', 'application/work-address'], ['planning'], ['testbed'], ['application/witness'], ['application/stage'], ['preflight', 'conductor'], ['hunt']],
+  'src/run/application': [['stories', 'work-address'], ['witness'], ['stage'], ['preflight']],
+  'src/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
   'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['scorecard'], ['terminal', 'formats', 'html']],
   'src/cli': [['server-host'], ['api'], ['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline', 'logs'], ['run', 'watch'], ['hunt'], ['test'], ['commands']],
 };
@@ -53,7 +54,7 @@ module.exports = {
     {
       name: 'no-orphans',
       severity: 'error',
-      from: { orphan: true, pathNot: ['\\.test\\.ts$', '\\.d\\.ts$', '^src/locks/contender/main\\.ts$', '^src/judge/logs/log-thread\\.ts$'] },
+      from: { orphan: true, pathNot: ['\\.test\\.ts$', '\\.d\\.ts$', '^src/locks/contender/main\\.ts$', '^src/logs/log-thread\\.ts$'] },
       to: {},
     },
     { name: 'no-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },

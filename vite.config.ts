@@ -33,7 +33,7 @@ const ENTRIES = [
   'src/locks/contender/clock-steps',
   'src/cli/server-host/main',
   'src/servers/tap-thread',
-  'src/judge/logs/log-thread',
+  'src/logs/log-thread',
   'src/index',
 ];
 

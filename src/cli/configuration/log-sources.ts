@@ -1,6 +1,6 @@
 /** `sources` in the configuration: the messages of the user's own programs, for `check`. */
-import { type LogSource, MESSAGE_KINDS, SOURCE_KINDS } from '../../judge/logs/sources/log-source.ts';
-import { literalsOf } from '../../judge/logs/wording/template.ts';
+import { type LogSource, MESSAGE_KINDS, SOURCE_KINDS } from '../../logs/sources/log-source.ts';
+import { literalsOf } from '../../logs/wording/template.ts';
 import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 

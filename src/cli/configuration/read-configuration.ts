@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import type { Option } from 'commander';
 import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
-import type { LogSource } from '../../judge/logs/sources/log-source.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import type { LogSource } from '../../logs/sources/log-source.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { parseExpect } from '../../model/parse-expect.ts';

@@ -3,7 +3,7 @@ import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.t
 import { WORK_URL } from '../../model/application.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN, SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
-import { routeOf } from '../../run/application/call-route.ts';
+import { routeOf } from '../../run/application/work-address/call-route.ts';
 import { checkFreePorts } from '../../run/testbed/placeholder-checks.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';

@@ -1,8 +1,8 @@
 /** Asks, in a terminal, how often a job is due. There is no default: a guess must not decide the verdict. */
 import { createInterface } from 'node:readline';
-import type { Answer } from '../../judge/logs/questions/answers.ts';
-import type { Examined } from '../../judge/logs/questions/examine-logs.ts';
-import { UNSTATED_PERIOD } from '../../judge/logs/questions/periods.ts';
+import type { Answer } from '../../logs/questions/answers.ts';
+import type { Examined } from '../../logs/questions/examine-logs.ts';
+import { UNSTATED_PERIOD } from '../../logs/questions/periods.ts';
 import { UsageError } from '../../model/errors.ts';
 import { parsePeriod } from '../../model/period.ts';
 import { list } from '../../model/phrases.ts';

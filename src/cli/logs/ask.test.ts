@@ -1,6 +1,6 @@
 import { PassThrough, Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { examined, logFile } from '../../judge/logs/logs.fixture.ts';
+import { examined, logFile } from '../../logs/logs.fixture.ts';
 import { askPeriod } from './ask-period.ts';
 import { commandWith } from './command-with.ts';
 import { pickMessages } from './pick-messages.ts';

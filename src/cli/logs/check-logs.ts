@@ -1,11 +1,11 @@
 /** `redlock-chaos check` on logs of other programs. */
 
-import { type LogFile, STANDARD_INPUT } from '../../judge/logs/files/log-files.ts';
-import { type Answer, withAnswer } from '../../judge/logs/questions/answers.ts';
-import { type Examined, type ExamineOptions, examineLogs } from '../../judge/logs/questions/examine-logs.ts';
-import { drawnLog } from '../../judge/logs/verdict/drawn-log.ts';
-import { overviewOf } from '../../judge/logs/verdict/log-overview.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { type LogFile, STANDARD_INPUT } from '../../logs/files/log-files.ts';
+import { type Answer, withAnswer } from '../../logs/questions/answers.ts';
+import { type Examined, type ExamineOptions, examineLogs } from '../../logs/questions/examine-logs.ts';
+import { drawnLog } from '../../logs/verdict/drawn-log.ts';
+import { overviewOf } from '../../logs/verdict/log-overview.ts';
 import { renderLogReport } from '../../report/terminal/log-report.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';

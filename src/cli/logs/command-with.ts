@@ -1,5 +1,5 @@
 /** Writes the user's command again, with the options that answer a question. */
-import type { Answer } from '../../judge/logs/questions/answers.ts';
+import type { Answer } from '../../logs/questions/answers.ts';
 import { shellWords } from '../../report/text/shell-words.ts';
 
 export const flagOf = (option: string): string => `--${option.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;

@@ -1,10 +1,10 @@
 /** Lets the user pick, in a terminal, which messages begin and end a hold. */
 import { createInterface } from 'node:readline';
-import type { Answer } from '../../judge/logs/questions/answers.ts';
-import type { Question } from '../../judge/logs/questions/examine-logs.ts';
-import type { MessageShape } from '../../judge/logs/questions/message-shapes.ts';
-import { optionsFor } from '../../judge/logs/questions/picked-messages.ts';
-import { ASKED_CHANGES, type AskedChange } from '../../judge/logs/reading/asked-roles.ts';
+import type { Answer } from '../../logs/questions/answers.ts';
+import type { Question } from '../../logs/questions/examine-logs.ts';
+import type { MessageShape } from '../../logs/questions/message-shapes.ts';
+import { optionsFor } from '../../logs/questions/picked-messages.ts';
+import { ASKED_CHANGES, type AskedChange } from '../../logs/reading/asked-roles.ts';
 import { messageLines } from '../../report/terminal/log-report.ts';
 import { styleOf } from '../../report/text/style.ts';
 import { terminalOptions } from '../output/terminal.ts';

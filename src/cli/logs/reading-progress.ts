@@ -1,5 +1,5 @@
 /** Shows on standard error how far the logs have been read, once that takes long. */
-import type { LogFile } from '../../judge/logs/files/log-files.ts';
+import type { LogFile } from '../../logs/files/log-files.ts';
 import { clockFrom, type Millis, millis, type Nanos, newOrigin } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 

@@ -1,10 +1,10 @@
 /** The terminal report on the logs of other programs: what was read, who was inside together, and the lines that show it. */
 
-import type { Answer } from '../../judge/logs/questions/answers.ts';
-import type { Question } from '../../judge/logs/questions/examine-logs.ts';
-import { SURVEYED_LINES } from '../../judge/logs/questions/message-shapes.ts';
-import { optionOf } from '../../judge/logs/questions/picked-messages.ts';
-import type { LogOverview } from '../../judge/logs/verdict/log-overview.ts';
+import type { Answer } from '../../logs/questions/answers.ts';
+import type { Question } from '../../logs/questions/examine-logs.ts';
+import { SURVEYED_LINES } from '../../logs/questions/message-shapes.ts';
+import { optionOf } from '../../logs/questions/picked-messages.ts';
+import type { LogOverview } from '../../logs/verdict/log-overview.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 import { padTo, widthOf } from '../text/columns.ts';

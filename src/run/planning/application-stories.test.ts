@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Application } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
 import type { TopologyKind } from '../../model/topology.ts';
-import { APPLICATION_STORIES } from './application-stories.ts';
+import { APPLICATION_STORIES } from '../application/stories/application-stories.ts';
 import { checkStoredScenario } from './scenario-file/check-scenario.ts';
 
 const QUEUE: Application = {

@@ -4,7 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
-import { APPLICATION_STORIES } from './application-stories.ts';
+import { APPLICATION_STORIES } from '../application/stories/application-stories.ts';
 import type { Overrides } from './overrides.ts';
 
 export interface ApplicationStory {

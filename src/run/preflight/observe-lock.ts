@@ -14,13 +14,15 @@ import type { Workload } from '../../model/scenario.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
+import { observeJob, unreadableWorkLog } from '../application/preflight/observe-job.ts';
+import { actsAsService } from '../application/preflight/observe-service.ts';
+import { preflightOfService } from '../application/preflight/service-preflight.ts';
+import { LOAD_HINT } from '../application/preflight/service-refusals.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
 import { handTo, isLeaseNeeded, keepsLockInWords } from './lease-experiments.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
-import { observeJob, unreadableWorkLog } from './observe-job.ts';
-import { actsAsService } from './observe-service.ts';
 import {
   changedKeys,
   contentIn,
@@ -44,8 +46,6 @@ import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './
 import { checkSecondCopyAsks, competeForLock, isRefusal } from './second-copy.ts';
 import { completeLease, shortLeaseOn } from './seen-lease.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
-import { preflightOfService } from './service-preflight.ts';
-import { LOAD_HINT } from './service-refusals.ts';
 
 const HOLD_LIMIT: Millis = 120_000;
 /** A program that does not wait for a line ends its hold within this time. */

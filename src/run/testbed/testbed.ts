@@ -11,7 +11,7 @@ import { openTap, startTapThread } from '../../servers/open-tap.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
-import { WorkAddresses } from '../application/work-addresses.ts';
+import { WorkAddresses } from '../application/work-address/work-addresses.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import type { LiveHistory } from './live-history.ts';

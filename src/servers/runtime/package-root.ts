@@ -30,7 +30,7 @@ type ProgramName =
   | 'src/locks/contender/clock-steps'
   | 'src/cli/server-host/main'
   | 'src/servers/tap-thread'
-  | 'src/judge/logs/log-thread';
+  | 'src/logs/log-thread';
 
 /** The built program, or its source through tsx (in tests). */
 export const programOf = (name: ProgramName): NodeProgram =>

@@ -1,0 +1,60 @@
+/** Numbers names in the order of their first use. They are compared as bytes, since to make a string of each would take longer than all the rest. */
+import { textOf } from '../../history/encoding.ts';
+
+export class Names {
+  readonly all: string[] = [];
+  /** The bytes of all names, one after the other. A buffer for each would take ten times the memory. */
+  #bytes = Buffer.allocUnsafeSlow(1 << 10);
+  /** Where each name begins, and where the last one ends. */
+  readonly #starts: number[] = [0];
+  /** Open addressing: the number of a name plus 1, or 0. Its length is a power of two. */
+  #slots = new Int32Array(256);
+
+  idOf(text: string): number {
+    const bytes = Buffer.from(text);
+    return this.idIn(bytes, 0, bytes.length);
+  }
+
+  /** The number of the name between `from` and `to`. */
+  idIn(data: Uint8Array, from: number, to: number): number {
+    const slot = this.#slotOf(data, from, to);
+    const number = this.#slots[slot] ?? 0;
+    return number === 0 ? this.#add(data.subarray(from, to), slot) : number - 1;
+  }
+
+  /** The slot that has this name, or else the free one that it would get. */
+  #slotOf(data: Uint8Array, from: number, to: number): number {
+    let hash = to - from;
+    for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (data[at] ?? 0), 0x01000193);
+    const mask = this.#slots.length - 1;
+    for (let slot = (hash ^ (hash >>> 15)) & mask; ; slot = (slot + 1) & mask) {
+      const number = this.#slots[slot] ?? 0;
+      if (number === 0 || this.#isSame(number - 1, data, from, to)) return slot;
+    }
+  }
+
+  #isSame(id: number, data: Uint8Array, from: number, to: number): boolean {
+    const bytes = this.#bytes;
+    const start = this.#starts[id] ?? 0;
+    if ((this.#starts[id + 1] ?? 0) - start !== to - from) return false;
+    for (let at = 0; at < to - from; at += 1) if (bytes[start + at] !== data[from + at]) return false;
+    return true;
+  }
+
+  #add(name: Uint8Array, slot: number): number {
+    const start = this.#starts.at(-1) ?? 0;
+    const end = start + name.length;
+    if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], 2 * end);
+    this.#bytes.set(name, start);
+    this.#starts.push(end);
+    this.#slots[slot] = this.all.push(textOf(this.#bytes.subarray(start, end)));
+    if (2 * this.all.length > this.#slots.length) this.#rehash();
+    return this.all.length - 1;
+  }
+
+  #rehash(): void {
+    this.#slots = new Int32Array(2 * this.#slots.length);
+    for (let id = 0; id < this.all.length; id += 1)
+      this.#slots[this.#slotOf(this.#bytes, this.#starts[id] ?? 0, this.#starts[id + 1] ?? 0)] = id + 1;
+  }
+}

@@ -1,0 +1,402 @@
+/**
+ * Finds holds of one lock that overlapped. It takes events in the order of their lines or times, and remembers only who is inside, so that memory
+ * does not grow with the length of a log.
+ */
+import { blockersOf, type Contract, conflicts, permitsFor } from '../../model/contract.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { LogEventType } from '../events/event-columns.ts';
+import type { Chronology, LogLine } from '../time/chronology.ts';
+import { VagueHolds } from './vague-holds.ts';
+
+/** A time for which a worker had the lock. */
+export interface LoggedHold {
+  readonly who: string;
+  readonly key: string;
+  /** Absent if the log does not say when it entered. */
+  readonly enter?: LogLine;
+  readonly exit?: LogLine;
+  /** Without an exit: the last line that shows it inside. */
+  readonly seen?: LogLine;
+  /** When its lease ended, if that is known. */
+  readonly leaseEnd?: Nanos;
+}
+
+/** More holders at once than the lock allows. */
+export interface LoggedOverlap {
+  /** In the order in which they entered. */
+  readonly holds: readonly LoggedHold[];
+  readonly from: Nanos;
+  readonly to: Nanos;
+  /** The lease of the earlier holder had ended. */
+  readonly isOverrun: boolean;
+}
+
+/**
+ * Why an overlap remains uncertain. `close`: it is shorter than clocks may differ. `coarse`: times are too coarse. `no-exit`: the log does not say when the earlier
+ * one left. `twice`: a worker entered twice without leaving. `no-enter`: a worker left that had not entered.
+ * `unnamed`: a hold without the name of its lock met one with a name. `vague`: two lines in other words may be a hold that met another.
+ * `unseen`: a worker that had not entered renewed or lost a lock that another had.
+ */
+export type DoubtKind = 'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter' | 'unnamed' | 'vague' | 'unseen';
+
+export interface Doubt {
+  readonly kind: DoubtKind;
+  /** The first case. */
+  readonly holds: readonly LoggedHold[];
+  count: number;
+}
+
+/** The shortest time between one holder and the next. */
+export interface Handover {
+  readonly holds: readonly [earlier: LoggedHold, later: LoggedHold];
+  readonly gap: Nanos;
+}
+
+interface OpenHold {
+  readonly who: string;
+  readonly key: string;
+  readonly shared: boolean;
+  readonly enter: LogLine;
+  leaseEnd: Nanos;
+  /** The last line that shows it inside. */
+  seen: LogLine;
+  exit: LogLine | undefined;
+  hasEnded: boolean;
+  isUndone: boolean;
+  /** Encounters that wait for its end. */
+  encounters: Encounter[] | undefined;
+}
+
+/** A hold that began while others lasted. Whether they overlapped shows when all have ended. */
+interface Encounter {
+  readonly later: OpenHold;
+  readonly others: readonly OpenHold[];
+  open: number;
+}
+
+interface KeyState {
+  readonly open: OpenHold[];
+  /** How often somebody has entered. */
+  enters: number;
+  /** The last hold that ended with an exit. */
+  latest: OpenHold | undefined;
+  /** By worker: the value of `enters` when it last left. */
+  readonly entersAtExit: Map<string, number>;
+  /** Workers whose last line announced a release. The next holder may enter before they confirm it. */
+  releasing: Set<string> | undefined;
+  /** A job failed since the last entry. */
+  hasFailed: boolean;
+}
+
+const OVERLAPS_KEPT = 100;
+/** A worker that never leaves would otherwise collect everybody who comes later. */
+const ENCOUNTERS_KEPT = 1_000;
+/** Holds to draw: some before the first overlap, and some after it. */
+const [DRAWN_BEFORE, DRAWN_AFTER] = [300, 50];
+/** Locks that nobody has are forgotten from this number on: some logs have one for each order. */
+const KEYS_KEPT = 50_000;
+
+export interface OverlapFinderOptions {
+  readonly chronology: Chronology;
+  readonly contractOf: (key: string) => Contract;
+  /** The log names its locks. */
+  readonly hasNames: boolean;
+  /** How long a lease lasts, if the log does not say. */
+  readonly ttl?: Nanos;
+}
+
+export class OverlapFinder {
+  readonly #options: OverlapFinderOptions;
+  readonly #chronology: Chronology;
+  readonly #keys = new Map<string, KeyState>();
+  readonly #doubts = new Map<DoubtKind, Doubt>();
+  readonly overlaps: LoggedOverlap[] = [];
+  readonly #drawn: OpenHold[] = [];
+  /** The open holds of all locks. Kept only once a line lacks the name of its lock, so that other logs do not pay for it. */
+  #allOpen: Set<OpenHold> | undefined;
+  #vague: VagueHolds | undefined;
+  #drawnAfter = 0;
+  #mostKeys = KEYS_KEPT;
+  overlapCount = 0;
+  overrunCount = 0;
+  /** Some overlaps were not counted. */
+  hasMoreOverlaps = false;
+  longest: LoggedOverlap | undefined;
+  closest: Handover | undefined;
+  holds = 0;
+  /** Two workers have had the same lock, one after the other or at once, and not both as readers. */
+  wasShared = false;
+  hasReaders = false;
+  /** The first lock that was taken again after an exit that was no failure. */
+  retaken: string | undefined;
+  /** Lines that say that somebody left, or was still inside. */
+  exits = 0;
+
+  constructor(options: OverlapFinderOptions) {
+    this.#options = options;
+    this.#chronology = options.chronology;
+  }
+
+  get doubts(): readonly Doubt[] {
+    return [...this.#doubts.values()];
+  }
+
+  /** Holds around the first overlap, or the last ones; and those of all overlaps. */
+  get excerpt(): readonly LoggedHold[] {
+    const drawn = this.#drawn.filter(({ isUndone }) => !isUndone).map(logged);
+    const isDrawn = new Set(drawn.map(({ enter }) => enter));
+    const others = new Map(this.overlaps.flatMap(({ holds }) => holds.map((hold) => [hold.enter, hold] as const)));
+    return [...drawn, ...[...others].flatMap(([enter, hold]) => (isDrawn.has(enter) ? [] : hold))];
+  }
+
+  see(type: LogEventType, who: string, named: string, line: LogLine, until: Nanos, shared: boolean): void {
+    if (this.#keys.size > this.#mostKeys) this.#forgetIdleKeys();
+    const taken = named === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
+    const key = taken ?? named;
+    const state = this.#stateOf(key);
+    // A second line about the same grant, without the lock's name.
+    if (type === 'enter' && taken !== undefined) return;
+    if (type === 'failed') state.hasFailed = true;
+    if (type === 'enter') this.#enter(state, who, key, line, until, shared);
+    else if (type === 'exit' || type === 'left' || type === 'releasing') this.#exit(state, who, key, line, type);
+    else if (type === 'failed') this.#exit(state, who, key, line, 'releasing');
+    else if (type === 'holds' || type === 'inside') this.#stillHolds(state, { who, key, line }, type);
+    else this.#adjust(state, who, type, until);
+  }
+
+  /** `holds` proves a hold by itself, and `inside` only prolongs one. */
+  #stillHolds(
+    state: KeyState,
+    { who, key, line }: Pick<OpenHold, 'who' | 'key'> & { readonly line: LogLine },
+    type: 'holds' | 'inside',
+  ): void {
+    const own = state.open.findLast((hold) => hold.who === who);
+    const [other] = state.open;
+    if (own) {
+      own.seen = line;
+      this.exits += 1;
+    } else if (type === 'holds') this.#enter(state, who, key, line, Number.POSITIVE_INFINITY, false);
+    else if (other && !state.entersAtExit.has(who)) this.#add('unseen', [{ who, key, exit: line }, logged(other)]);
+  }
+
+  #adjust(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
+    if (type === 'interrupt') this.#interrupt(who);
+    const own = state.open.findLast((hold) => hold.who === who);
+    if (!own) return;
+    if (type === 'extend') own.leaseEnd = until;
+    else if (type === 'abandon') this.#end(state, own);
+    else if (type === 'undo') {
+      own.isUndone = true;
+      this.holds -= 1;
+      this.#end(state, own);
+    }
+  }
+
+  seeVague(type: 'vague-enter' | 'vague-exit', who: string, key: string, line: LogLine): void {
+    if ((this.#vague?.meetings.size ?? 0) > KEYS_KEPT) this.#doubtVagueHolds();
+    this.#vague ??= new VagueHolds(this.#options.contractOf);
+    if (type === 'vague-exit') this.#vague.exit(who, key, line);
+    else this.#vague.enter({ who, key, enter: line }, this.#keys.get(key)?.open ?? []);
+  }
+
+  /** Call it after the last event. */
+  end(): void {
+    this.#doubtVagueHolds();
+    for (const state of this.#keys.values()) for (const hold of [...state.open]) this.#end(state, hold);
+  }
+
+  #forgetIdleKeys(): void {
+    this.#doubtVagueHolds();
+    for (const [key, { open }] of this.#keys) if (open.length === 0) this.#keys.delete(key);
+    this.#mostKeys = Math.max(KEYS_KEPT, 2 * this.#keys.size);
+  }
+
+  #doubtVagueHolds(): void {
+    for (const [key, [vague, { who, enter }]] of this.#vague?.meetings ?? [])
+      if (this.#keys.has(key)) this.#add('vague', [vague, { who, key, enter }]);
+    this.#vague?.meetings.clear();
+  }
+
+  /** Some programs do not say which lock they release. It is clear if the worker has only one. */
+  #onlyKeyOf(who: string): string | undefined {
+    this.#allOpen ??= new Set([...this.#keys.values()].flatMap(({ open }) => open));
+    const own = [...this.#allOpen].filter((hold) => hold.who === who);
+    return own.length === 1 ? own[0]?.key : undefined;
+  }
+
+  /** A hold without a name may be of any lock. */
+  #trackUnnamed(hold: OpenHold, allOpen: Set<OpenHold>): void {
+    const isUnnamed = hold.key === '';
+    const others = isUnnamed ? [...allOpen].filter(({ key }) => key !== '') : this.#stateOf('').open;
+    const other = others.find(({ who }) => who !== hold.who);
+    if (other) this.#doubt('unnamed', isUnnamed ? [hold, other] : [other, hold]);
+    allOpen.add(hold);
+  }
+
+  /** The same line stands in two logs, such as one of a worker and one of all. */
+  #isRepeated(before: LogLine | undefined, line: LogLine): boolean {
+    return this.#chronology.by === 'at' && before !== undefined && before.log !== line.log && before.at === line.at;
+  }
+
+  #enter(state: KeyState, who: string, key: string, line: LogLine, until: Nanos, shared: boolean): void {
+    const own = state.open.find((open) => open.who === who);
+    if (this.#isRepeated(own?.enter, line)) return;
+    const { ttl } = this.#options;
+    const leaseEnd = until === Number.POSITIVE_INFINITY && ttl !== undefined ? line.at + ttl : until;
+    const hold: OpenHold = {
+      who,
+      key,
+      shared,
+      enter: line,
+      leaseEnd,
+      seen: line,
+      exit: undefined,
+      hasEnded: false,
+      isUndone: false,
+      encounters: undefined,
+    };
+    this.holds += 1;
+    this.hasReaders ||= shared;
+    this.#draw(hold);
+    if (own) {
+      this.#doubt('twice', [own, hold]);
+      this.#end(state, own);
+    }
+    const others = state.open.length === 0 ? undefined : [...state.open];
+    const { latest } = state;
+    if (latest && !state.hasFailed) this.retaken ??= key;
+    state.hasFailed = false;
+    const isHandover = latest !== undefined && latest.who !== who && conflicts(latest, hold);
+    this.wasShared ||= isHandover || others?.some((other) => conflicts(other, hold)) === true;
+    if (isHandover && latest.exit) {
+      if (this.#chronology.isTie(latest.exit, line)) this.#doubt('coarse', [latest, hold]);
+      else if (!others) this.#handOver(latest, latest.exit, hold);
+    }
+    if (this.#allOpen) this.#trackUnnamed(hold, this.#allOpen);
+    state.open.push(hold);
+    this.#vague?.granted(hold, state.open);
+    state.enters += 1;
+    const blockers = others && blockersOf(this.#options.contractOf(key), hold, others);
+    if (blockers?.length) this.#meet(hold, blockers);
+  }
+
+  #draw(hold: OpenHold): void {
+    if (this.overlapCount > 0) this.#drawnAfter += 1;
+    if (this.#drawnAfter <= DRAWN_AFTER) this.#drawn.push(hold);
+    if (this.#drawn.length > 2 * DRAWN_BEFORE) this.#drawn.splice(0, DRAWN_BEFORE);
+  }
+
+  #handOver(earlier: OpenHold, exit: LogLine, later: OpenHold): void {
+    const gap = later.enter.at - exit.at;
+    if (this.closest && this.closest.gap <= gap) return;
+    this.closest = { holds: [logged(earlier), logged(later)], gap };
+  }
+
+  #meet(later: OpenHold, others: readonly OpenHold[]): void {
+    if (others.some(({ encounters = [] }) => encounters.length >= ENCOUNTERS_KEPT)) {
+      this.hasMoreOverlaps = true;
+      return;
+    }
+    const encounter: Encounter = { later, others, open: others.length + 1 };
+    for (const hold of [later, ...others]) {
+      hold.encounters ??= [];
+      hold.encounters.push(encounter);
+    }
+  }
+
+  #exit(state: KeyState, who: string, key: string, line: LogLine, type: 'exit' | 'left' | 'releasing'): void {
+    this.exits += 1;
+    const own = state.open.find((hold) => hold.who === who);
+    if (!own && state.latest?.who === who && this.#isRepeated(state.latest.exit, line)) return;
+    const mayHaveLeft = type !== 'releasing' && (state.releasing?.delete(who) || type === 'left');
+    if (type === 'releasing') state.releasing = (state.releasing ?? new Set<string>()).add(who);
+    if (own) {
+      own.exit = line;
+      own.seen = line;
+      state.latest = own;
+      this.#end(state, own);
+    } else if (!mayHaveLeft && this.#mayHaveMet(state, who)) {
+      this.#add('no-enter', [{ who, key, exit: line }]);
+    }
+    state.entersAtExit.set(who, state.enters);
+  }
+
+  /** Whether others were inside since this worker last left. A log may begin while one worker is inside, and not while two are. */
+  #mayHaveMet({ open, enters, entersAtExit }: KeyState, who: string): boolean {
+    const before = entersAtExit.get(who);
+    return open.length > 0 || enters > (before ?? 0) || (before === undefined && entersAtExit.size > 0);
+  }
+
+  #interrupt(who: string): void {
+    for (const state of this.#keys.values()) for (const hold of state.open.filter((open) => open.who === who)) this.#end(state, hold);
+  }
+
+  #end(state: KeyState, hold: OpenHold): void {
+    hold.hasEnded = true;
+    this.#allOpen?.delete(hold);
+    state.open.splice(state.open.indexOf(hold), 1);
+    for (const encounter of hold.encounters ?? []) {
+      encounter.open -= 1;
+      if (encounter.open === 0) this.#conclude(encounter);
+    }
+    hold.encounters = undefined;
+  }
+
+  #conclude({ later, others }: Encounter): void {
+    if (later.isUndone) return;
+    const contract = this.#options.contractOf(later.key);
+    const real = others.filter(({ isUndone }) => !isUndone);
+    const certain = real.filter(
+      (other) => this.#chronology.isBefore(later.enter, other.seen) && this.#chronology.isBefore(other.enter, later.seen),
+    );
+    if (blockersOf(contract, later, certain).length > 0) {
+      if (permitsFor(contract, later) === 1) for (const other of certain) this.#addOverlap([other, later]);
+      else this.#addOverlap([...certain, later]);
+      return;
+    }
+    if (blockersOf(contract, later, real).length === 0) return;
+    const unended = real.find(({ exit }) => !exit);
+    this.#doubt(unended ? 'no-exit' : 'close', [unended ?? real[0] ?? later, later]);
+  }
+
+  #addOverlap(holds: readonly OpenHold[]): void {
+    const later = holds[holds.length - 1] as OpenHold;
+    const overlap: LoggedOverlap = {
+      holds: holds.map(logged),
+      from: later.enter.at,
+      to: Math.max(later.enter.at, Math.min(...holds.map(({ seen }) => seen.at))),
+      isOverrun: holds.some((hold) => hold !== later && hold.leaseEnd <= later.enter.at),
+    };
+    this.overlapCount += 1;
+    if (overlap.isOverrun) this.overrunCount += 1;
+    if (this.overlaps.length < OVERLAPS_KEPT) this.overlaps.push(overlap);
+    if (!this.longest || overlap.to - overlap.from > this.longest.to - this.longest.from) this.longest = overlap;
+  }
+
+  #doubt(kind: DoubtKind, holds: readonly OpenHold[]): void {
+    this.#add(kind, holds.map(logged));
+  }
+
+  /** Only the first case of each kind is kept. */
+  #add(kind: DoubtKind, holds: readonly LoggedHold[]): void {
+    const known = this.#doubts.get(kind);
+    if (known) known.count += 1;
+    else this.#doubts.set(kind, { kind, holds, count: 1 });
+  }
+
+  #stateOf(key: string): KeyState {
+    const known = this.#keys.get(key);
+    if (known) return known;
+    const state: KeyState = { open: [], enters: 0, latest: undefined, entersAtExit: new Map(), releasing: undefined, hasFailed: false };
+    this.#keys.set(key, state);
+    return state;
+  }
+}
+
+const logged = ({ who, key, enter, exit, seen, leaseEnd }: OpenHold): LoggedHold => ({
+  who,
+  key,
+  enter,
+  ...(exit ? { exit } : seen !== enter && { seen }),
+  ...(leaseEnd !== Number.POSITIVE_INFINITY && { leaseEnd }),
+});

@@ -1,0 +1,337 @@
+/** Reads the lock events of one log, in order. */
+
+import type { EachLine } from '../../history/lines.ts';
+import { parseObject } from '../../history/parse-object.ts';
+import { CLAIM_FIELDS, statedClaim } from '../../model/contract.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { LogEventType } from '../events/event-columns.ts';
+import { type EventBatch, type LateLine, TimeOrder } from '../events/time-order.ts';
+import type { LogFile } from '../files/log-files.ts';
+import { type LineReader, lineIn, type ReaderOutput } from '../formats/line-reader.ts';
+import { LogLines } from '../formats/log-lines.ts';
+import { ADDED, itemsOf, type LogRecord } from '../formats/log-record.ts';
+import { JepsenReader, operationReader } from '../formats/operations.ts';
+import { MonitorReader } from '../formats/redis-monitor.ts';
+import type { ZoneChange } from '../time/calendar.ts';
+import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
+import { announcesRelease, isCount, mentionsLock } from '../wording/field-values.ts';
+import { namesMessages } from './asked-roles.ts';
+import { entryReader, hasPatterns, type SeeEntry } from './entries.ts';
+import { FlatReader, isFlat } from './flat-reader.ts';
+import { stemOf } from './lock-names.ts';
+import type { LogReading } from './log-reading.ts';
+import { changeIn, isOutcome, isRefused, lockChangeIn, type Roles, whoIn } from './roles.ts';
+
+export interface ReadOptions {
+  readonly by: 'line' | 'at';
+  /** Milliseconds since 1970 from which all logs count. */
+  readonly zero: number;
+}
+
+/** What a log held, complete after its last event. */
+export interface LogSummary {
+  readonly lines: number;
+  /** Lines that were read as lock events. */
+  readonly matched: number;
+  readonly isInOrder: boolean;
+  readonly late?: LateLine;
+  /** The first time of an hour that comes twice, since summer time ends. */
+  readonly hourTwice?: Nanos;
+  /** Some times have this origin, which is not that of the first one. */
+  readonly otherEpoch?: Epoch;
+  /** The unresolved zone name of some times, if it is not that of the first one. Empty if they have none. */
+  readonly otherZone?: string;
+  /** It has dates such as 03/04/2026, and may mean another month than was read. */
+  readonly hasAmbiguousDates: boolean;
+  /** The first line, in a log whose lines are in order, with a time before that of an earlier line. */
+  readonly backwards?: Omit<LateLine, 'who'>;
+  /** The first lock event without a time, and the first one with a time. */
+  readonly untimed?: number;
+  readonly timed?: number;
+  /** Lines of the short format that are broken. Each may have been a lock event. */
+  readonly broken: readonly number[];
+  /** The first line that is too long to be read, and may be a lock event. */
+  readonly tooLong?: number;
+  /** By key: the first command of MONITOR that is not understood. */
+  readonly unknownCommands: ReadonlyMap<string, number>;
+  /** Lines about a lock that are written in another way than the rest. */
+  readonly unread: { readonly count: number; readonly first?: number };
+  /** The first line that may be a lock event and was not read, by its worker. Undefined stands for an unknown worker. */
+  readonly missed: ReadonlyMap<string | undefined, number>;
+}
+
+const BROKEN_KEPT = 1_000;
+const MISSED_KEPT = 10_000;
+
+/** Known as far as the log has been read. */
+export interface LogFacts {
+  readonly summary: LogSummary;
+  /** Where the log's time zone changes, such as in summer. */
+  readonly offsets: readonly ZoneChange[];
+  /** By key: how many may be inside at once, if the log says so. */
+  readonly permits: ReadonlyMap<string, number>;
+}
+
+export interface LogStream {
+  readonly facts: LogFacts;
+  batches(): AsyncGenerator<EventBatch>;
+}
+
+export class LogEvents implements LogStream {
+  readonly #source: LogFile;
+  readonly #reading: LogReading;
+  readonly #options: ReadOptions;
+  readonly #order: TimeOrder;
+  readonly #times: LogTimes;
+  #lines = 0;
+  #matched = 0;
+  #untimed: number | undefined;
+  #timed: number | undefined;
+  readonly #broken: number[] = [];
+  #unread: LogSummary['unread'] = { count: 0 };
+  readonly #missed = new Map<string | undefined, number>();
+  readonly #unknownCommands = new Map<string, number>();
+  #tooLong: number | undefined;
+  #otherEpoch: Epoch | undefined;
+  #otherZone: string | undefined;
+  #hourTwice: Nanos | undefined;
+  /** By worker and lock: the process that wrote the last line. Only for a leader, whose lock ends with its process. */
+  readonly #processes: Map<string, { readonly pid: string; readonly at: Nanos }> | undefined;
+  readonly permits = new Map<string, number>();
+  readonly offsets: ZoneChange[] = [];
+
+  constructor(source: LogFile, reading: LogReading, options: ReadOptions) {
+    this.#source = source;
+    this.#reading = reading;
+    this.#options = options;
+    this.#order = new TimeOrder(source.name, options.by);
+    this.#times = new LogTimes(reading.zone);
+    this.#processes = reading.wording.sources.some(({ kind, enter }) => kind === 'leader' && enter) ? new Map() : undefined;
+  }
+
+  get summary(): LogSummary {
+    const { isInOrder, late, backwards } = this.#order;
+    return {
+      lines: this.#lines,
+      matched: this.#matched,
+      isInOrder,
+      broken: this.#broken,
+      unread: this.#unread,
+      missed: this.#missed,
+      unknownCommands: this.#unknownCommands,
+      ...(this.#tooLong !== undefined && { tooLong: this.#tooLong }),
+      hasAmbiguousDates: this.#times.isAmbiguous,
+      ...(this.#otherEpoch && { otherEpoch: this.#otherEpoch }),
+      ...(this.#otherZone !== undefined && { otherZone: this.#otherZone }),
+      ...(late && { late }),
+      ...(this.#hourTwice !== undefined && { hourTwice: this.#hourTwice }),
+      ...(backwards && { backwards }),
+      ...(this.#untimed !== undefined && { untimed: this.#untimed }),
+      ...(this.#timed !== undefined && { timed: this.#timed }),
+    };
+  }
+
+  get facts(): LogFacts {
+    return this;
+  }
+
+  async *batches(): AsyncGenerator<EventBatch> {
+    const reader = this.#reader();
+    const [roles] = this.#reading.roles;
+    const isShortFormat = roles?.change === 'type' && roles.key === 'key' && roles.who.join() === 'who';
+    const see: EachLine = (bytes, from, to, end) => {
+      this.#lines += 1;
+      if (end === 'too-long') this.#tooLong ??= this.#lines;
+      const before = this.#matched;
+      reader.see(bytes, from, to, end);
+      if (isShortFormat && this.#matched === before && this.#broken.length < BROKEN_KEPT && isBroken(lineIn(bytes, from, to)))
+        this.#broken.push(this.#lines);
+    };
+    const splitter = new LogLines(this.#source.name, see, hasPatterns(this.#reading.wording));
+    for await (const chunk of this.#source.open()) {
+      splitter.push(chunk);
+      const batch = this.#order.take();
+      if (batch) yield batch;
+    }
+    splitter.end();
+    reader.end?.();
+    yield this.#order.finish();
+  }
+
+  #reader(): LineReader {
+    const { format, layout, wording, roles, fields, epoch } = this.#reading;
+    const output: ReaderOutput = {
+      add: (event) => {
+        this.#matched += 1;
+        this.#order.add(event);
+      },
+      unknown: (key, line) => {
+        if (!this.#unknownCommands.has(key) && this.#unknownCommands.size < MISSED_KEPT) this.#unknownCommands.set(key, line);
+      },
+      timeIn: (text) => this.#timeIn(text),
+    };
+    if (format === 'monitor') return new MonitorReader(output);
+    if (format === 'jepsen') return new JepsenReader(output);
+    const see = format === 'operations' ? operationReader(output) : this.#seeEntry;
+    const reader = entryReader(this.#source, { layout, times: this.#times, wording }, see);
+    const [first] = roles;
+    if (
+      !first ||
+      format !== 'records' ||
+      roles.length > 1 ||
+      layout !== 'lines' ||
+      fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field)) ||
+      !isFlat(first)
+    )
+      return reader;
+    return new FlatReader({
+      roles: first,
+      order: this.#order,
+      timeIn: output.timeIn,
+      zero: this.#options.zero,
+      hasDates: epoch === 'utc',
+      onMatch: (line, hasTime) => {
+        this.#matched += 1;
+        this.#noteTime(line, hasTime);
+      },
+      rest: reader,
+    });
+  }
+
+  #timeIn(text: string): Nanos | undefined {
+    const time = this.#times.read(text);
+    if (!time) return undefined;
+    const at = this.#sinceZero(time);
+    if (time.epoch !== this.#reading.epoch) this.#otherEpoch ??= time.epoch;
+    if (time.unresolvedZone !== this.#reading.firstTime?.unresolvedZone) this.#otherZone ??= time.unresolvedZone ?? '';
+    if (time.isTwice) this.#hourTwice ??= at;
+    const { offset = 0 } = time;
+    if (this.offsets.at(-1)?.offset !== offset) this.offsets.push({ from: at, offset });
+    return at;
+  }
+
+  #sinceZero({ millis, nanos }: LogTime): Nanos {
+    return (millis - this.#options.zero) * 1e6 + nanos;
+  }
+
+  #noteTime(line: number, hasTime: boolean): void {
+    if (hasTime) this.#timed ??= line;
+    else this.#untimed ??= line;
+  }
+
+  #noteUnread(record: LogRecord, line: number): void {
+    const broken = record[ADDED.broken];
+    const isAboutLock = broken === undefined ? ['enter', 'exit'].includes(record[ADDED.change] ?? '') : mentionsLock(broken);
+    if (isAboutLock) this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
+    const {
+      roles: [roles],
+      wording: { asked },
+    } = this.#reading;
+    if (!roles || (namesMessages(asked) && broken === undefined) || isRefused(record)) return;
+    const mayBeEvent =
+      record[roles.change] === undefined ? isAboutLock : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
+    if (!mayBeEvent) return;
+    // If the events that were read are vague, an unread explicit line counts as missed even for a known worker.
+    const who = broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
+    if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
+  }
+
+  /** Only the merged logs show whether a vague line matters. */
+  #addVague(record: LogRecord, line: number): void {
+    const { roles, wording, epoch, lockStems } = this.#reading;
+    const event =
+      roles[0] && wording.asked.enter === undefined && wording.asked.exit === undefined && !wording.plainLocks
+        ? vagueEventIn(record, roles[0])
+        : undefined;
+    if (!event) return;
+    const { type, who, key } = event;
+    // Noise such as `got request` would fill the window in which events can be sorted.
+    if (key === record[ADDED.key] && !lockStems.includes(stemOf(key))) return;
+    const time = event.time === undefined ? undefined : this.#times.read(event.time);
+    if (time?.epoch !== epoch) return;
+    for (const name of itemsOf(record, key)) this.#order.add({ type, who, key: name, line, at: time ? this.#sinceZero(time) : 0 });
+  }
+
+  /** A new process of the same worker says nothing about how long the old one led. */
+  #hasRestarted({ who, key }: RecordEvent, record: LogRecord, at: Nanos): boolean {
+    const pid = record['pid'];
+    if (!this.#processes || pid === undefined || record[ADDED.source] === undefined) return false;
+    const hold = `${who}\n${key}`;
+    const before = this.#processes.get(hold);
+    this.#processes.set(hold, { pid, at });
+    return before !== undefined && before.pid !== pid && before.at <= at;
+  }
+
+  readonly #seeEntry: SeeEntry = (record, line) => {
+    const cut = record[ADDED.cut];
+    if (cut !== undefined && mentionsLock(cut)) this.#tooLong ??= line;
+    let event: RecordEvent | undefined;
+    for (const roles of this.#reading.roles) event ??= eventIn(record, roles);
+    if (!event) {
+      this.#noteUnread(record, line);
+      this.#addVague(record, line);
+      return;
+    }
+    const { type, who, key, time } = event;
+    // Such a line only ends a hold early. A library beside the source may write it with another kind of time, or with none.
+    if (this.#reading.wording.plainLocks && OPTIONAL.includes(type) && this.#times.read(time ?? '')?.epoch !== this.#reading.epoch) return;
+    const stated = type === 'enter' ? this.#noteClaim(record, key) : type;
+    const at = time === undefined ? undefined : this.#timeIn(time);
+    this.#noteTime(line, at !== undefined);
+    this.#matched += 1;
+    if (this.#hasRestarted(event, record, at ?? 0)) this.#order.add({ type: 'abandon', who, key, line, at: at ?? 0 });
+    for (const name of itemsOf(record, key)) this.#order.add({ type: stated, who, key: name, line, at: at ?? 0 });
+  };
+
+  /** @returns the type of this `enter` */
+  #noteClaim(record: LogRecord, key: string): LogEventType {
+    const claim = statedClaim(record);
+    if (typeof claim === 'string') return 'enter';
+    if (claim.permits) this.permits.set(key, claim.permits);
+    return claim.shared ? 'enter-shared' : 'enter';
+  }
+}
+
+const OPTIONAL: readonly LogEventType[] = ['left', 'refused'];
+
+interface RecordEvent {
+  readonly type: LogEventType;
+  readonly who: string;
+  readonly key: string;
+  readonly time: string | undefined;
+}
+
+export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
+  const type = lockChangeIn(record, roles) ?? (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
+  if (!type || ((type === 'enter' || type === 'holds') && isRefused(record))) return undefined;
+  const isKnown = record[ADDED.source] !== undefined && roles.key !== ADDED.asked.key;
+  const key = (isKnown ? record[ADDED.key] : undefined) ?? (roles.key === undefined ? '' : (record[roles.key] ?? ''));
+  return {
+    type: type === 'exit' ? exitIn(record, roles) : type === 'outside' ? (key === '' ? 'interrupt' : 'abandon') : type,
+    who: whoIn(record, roles),
+    key,
+    time: timeOf(record, roles),
+  };
+};
+
+const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
+  const key = record[roles.key ?? ''] || record[ADDED.key];
+  if (key === undefined) return undefined;
+  const explicit = record[ADDED.change];
+  const change = changeIn(record, roles.change) ?? explicit ?? record[ADDED.vagueChange];
+  if ((change !== 'enter' && change !== 'exit') || isRefused(record) || (!explicit && isCount(record[ADDED.text] ?? ''))) return undefined;
+  return { type: `vague-${change}`, who: whoIn(record, roles), key, time: timeOf(record, roles) };
+};
+
+const timeOf = (record: LogRecord, { time }: Roles): string | undefined =>
+  (time === undefined ? undefined : record[time]) ?? record[ADDED.time];
+
+const exitIn = (record: LogRecord, roles: Roles): LogEventType => {
+  if (record[ADDED.failed] !== undefined) return 'failed';
+  if (isRefused(record)) return 'left';
+  // The fields that we add say only `exit`.
+  const words = record[roles.change] === 'exit' ? record[ADDED.text] : record[roles.change];
+  return announcesRelease(words ?? '') ? 'releasing' : 'exit';
+};
+
+const isBroken = (line: string): boolean => line.trim() !== '' && !parseObject(line);

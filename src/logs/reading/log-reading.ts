@@ -1,0 +1,256 @@
+/** Recognises the formats of logs from samples, and says how each is to be read. */
+
+import { UsageError } from '../../model/errors.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { LogFile } from '../files/log-files.ts';
+import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
+import type { Layout } from '../formats/record-reader.ts';
+import { KNOWN_SOURCES } from '../sources/known-sources.ts';
+import type { LogSource } from '../sources/log-source.ts';
+import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
+import { ASKED_CHANGES, type AskedRoles } from './asked-roles.ts';
+import { type ChosenWording, chooseSources } from './choose-sources.ts';
+import { withoutCopies } from './copied-lines.ts';
+import type { Wording } from './entries.ts';
+import { isVaguelyNamed, keyField, lockNamesIn, possibleKeyField, stemOf, wholeKey } from './lock-names.ts';
+import { changeField, changeIn, explicitChanges, lockChangeIn, type Roles, type Sample, sharedPrefix, whoIn } from './roles.ts';
+import { type Format, type SampledLog, sample, wordingOf } from './sampling.ts';
+import { timeField } from './time-field.ts';
+import { datesIn, looksPasted } from './unread-order.ts';
+import { whoFields } from './workers.ts';
+
+export interface ReadingOptions extends AskedRoles {
+  /** Of times without a time zone, and of the calendar. */
+  readonly zone?: string;
+  /** The user's own sources, which are tried before the known ones. */
+  readonly sources?: readonly LogSource[];
+  /** The name of the only source to judge. */
+  readonly source?: string;
+}
+
+/** How to read one log. Plain data, so that another thread can do it. */
+export interface LogReading {
+  readonly format: Format;
+  readonly layout: Layout;
+  /** What people call the format. */
+  readonly formatName: string;
+  /** Of each program that writes to this log. Empty if no line was recognised, and for formats that need none. */
+  readonly roles: readonly Roles[];
+  /** Some logs have the same lines. */
+  readonly hasCopies: boolean;
+  readonly wording: ChosenWording;
+  readonly zone?: string;
+  /** The first line that is not empty. */
+  readonly firstLine: string;
+  /** Names of the fields in the samples. */
+  readonly fields: readonly string[];
+  /** The stems of the lock names in the samples of all logs. */
+  readonly lockStems: readonly string[];
+  readonly firstTime?: LogTime;
+  readonly epoch?: Epoch;
+  readonly precision: Nanos;
+  /** Dates in the samples, if only the time of day could be read. */
+  readonly unreadDates: readonly string[];
+  /** It has no times, and seems to be several logs. */
+  readonly isPasted: boolean;
+}
+
+/** A vague entry, such as `acquired orders`, counts only if explicit entries name the same lock. */
+const withoutNoise = (logs: readonly SampledLog[]): readonly SampledLog[] => {
+  const explicit = new Set(logs.flatMap(({ records }) => records.filter((record) => wordingOf(record) !== 'vague')));
+  const locks = new Set([...explicit].flatMap(lockNamesIn));
+  const counts = (record: LogRecord): boolean => explicit.has(record) || lockNamesIn(record).some((name) => locks.has(name));
+  return logs.map((log) => ({ ...log, records: log.records.filter(counts) }));
+};
+
+/** @throws UsageError if `--source` names none */
+const sourcesFor = ({ sources = [], source }: ReadingOptions): readonly LogSource[] => {
+  const all = [...sources, ...KNOWN_SOURCES.filter(({ name }) => !sources.some((own) => own.name === name))];
+  if (source === undefined) return all;
+  const found = all.filter(({ name }) => name.toLowerCase() === source.toLowerCase());
+  if (found.length === 0)
+    throw new UsageError(`--source ${source}: there is no such source`, { hint: `One of: ${all.map(({ name }) => name).join(', ')}.` });
+  return found;
+};
+
+/**
+ * How to read each log. Logs of one format are compared with each other, since often only all of them show which field names the worker.
+ * `countsStarts`: the question is how often work began.
+ */
+export const readingsOf = async (files: readonly LogFile[], options: ReadingOptions, countsStarts = false): Promise<LogReading[]> => {
+  const { zone } = options;
+  const asked: AskedRoles = Object.fromEntries(
+    [...ASKED_CHANGES, 'who' as const, 'key' as const].flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
+  );
+  const sampleAll = async (wording: Wording): Promise<SampledLog[]> => {
+    const sampled: SampledLog[] = [];
+    for (const file of files) sampled.push(await sample(file, wording, zone));
+    return sampled;
+  };
+  const anySource = { asked, sources: sourcesFor(options) };
+  const first = await sampleAll(anySource);
+  const wording = chooseSources(first, anySource, options.source !== undefined);
+  const isKnown = options.source !== undefined || first.some(({ sources }) => sources.size > 0);
+  const logs = withoutNoise(isKnown ? await sampleAll(wording) : first);
+  checkAsked(asked, logs);
+  const context = {
+    countsStarts,
+    namesWorker: asked.who !== undefined,
+    isLeader: wording.sources.some(({ kind, enter }) => kind === 'leader' && enter),
+  };
+  const distinct = withoutCopies(logs);
+  const together = allRolesOf(distinct ?? logs, context);
+  const isOneFormat = logs.every((log) => log.format !== 'records' || fits(log, together, context));
+  const lockStems = [...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf)))];
+  return logs.map((log): LogReading => {
+    const shared = together.filter(({ change }) => log.records.some((record) => record[change] !== undefined));
+    const roles = isOneFormat && shared.length > 0 ? shared : allRolesOf([log], context);
+    const time = firstTimeOf(log, roles[0]);
+    return {
+      format: log.format,
+      layout: log.layout,
+      formatName: formatNameOf(log),
+      roles: roles.map((one) => (one.who.length === 0 && files.length > 1 && !distinct ? { ...one, who: [ADDED.file] } : one)),
+      hasCopies: distinct !== undefined,
+      wording,
+      ...(zone !== undefined && { zone }),
+      firstLine: log.firstLine,
+      fields: [...new Set(log.records.flatMap((record) => Object.keys(record)))].filter((name) => !isAdded(name)),
+      lockStems,
+      ...(time && { firstTime: time, epoch: time.epoch }),
+      precision: Math.max(time?.precision ?? 1, ...roles.flatMap((one) => coarsePrecisions(log, one))),
+      unreadDates: time?.epoch === 'daytime' ? datesIn(log.records) : [],
+      isPasted: !time && roles.some((one) => looksPasted(log.records, one)),
+    };
+  });
+};
+
+interface Context {
+  readonly countsStarts: boolean;
+  /** A known source says that a whole process has the lock. */
+  readonly isLeader: boolean;
+  /** `--who` is given. */
+  readonly namesWorker: boolean;
+}
+
+/** Whether a log can be read with the roles that were found for all logs together: it has their fields, or none of its own. */
+const fits = (log: SampledLog, shared: readonly Roles[], context: Context): boolean => {
+  const has = (field: string | undefined): boolean => field !== undefined && log.records.some((record) => record[field] !== undefined);
+  if (shared.some(({ change, key, time }) => [change, key, time].every(has))) return true;
+  const own = rolesOf([log], context);
+  return (
+    !own ||
+    shared.some((roles) => has(roles.change) && (['key', 'time'] as const).every((role) => own[role] === undefined || has(roles[role])))
+  );
+};
+
+/** @throws UsageError if no lock event has the field that names the worker or the lock */
+const checkAsked = (asked: AskedRoles, logs: readonly SampledLog[]): void => {
+  const records = logs.flatMap((log) => log.records);
+  for (const name of ['who', 'key'] as const)
+    if (asked[name] !== undefined && records.length > 0 && records.every((record) => record[ADDED.asked[name]] === undefined))
+      throw new UsageError(`--${name} ${asked[name]}: found in no lock event`, {
+        hint: `Name a field of the log, or give a pattern for its text, such as --${name} '${name === 'who' ? 'worker=(\\S+)' : 'order (\\d+)'}'.`,
+      });
+};
+
+/** Two programs may write to one log, each in its own way. One program may also say the same thing twice, and then the first way counts. */
+const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
+  const first = rolesOf(logs, context);
+  if (!first) return [];
+  const rest = logs.map((log) => ({
+    ...log,
+    records: log.records.filter((record) => changeIn(record, first.change) === undefined),
+  }));
+  const second = rolesOf(rest, context);
+  if (!second || second.key === undefined || second.who.length === 0 || second.change === first.change) return [first];
+  const workersIn = (all: readonly SampledLog[], roles: Roles): Set<string> =>
+    new Set(all.flatMap(({ records }) => records.flatMap((record) => (changeIn(record, roles.change) ? whoIn(record, roles) : []))));
+  const known = workersIn(logs, first);
+  return [...workersIn(rest, second)].some((name) => known.has(name)) ? [first] : [first, second];
+};
+
+const rolesOf = (logs: readonly SampledLog[], { countsStarts, isLeader, namesWorker }: Context): Roles | undefined => {
+  const all = logs.flatMap(({ records, times }, log) => records.map((record): Sample & { times: LogTimes } => ({ log, record, times })));
+  const isAsked = (name: string): boolean => all.some(({ record }) => record[name] !== undefined);
+  const { asked } = ADDED;
+  const isKnown = isAsked(ADDED.source);
+  const change = isAsked(asked.change) ? asked.change : isKnown ? ADDED.change : changeField(all);
+  if (change === undefined) return undefined;
+  const explicit = explicitChanges(all, change);
+  // A renewal may come from a watchdog's thread, and so says little about names.
+  const events = all.filter(({ record }) => (lockChangeIn(record, { change, explicit }) ?? 'inside') !== 'inside');
+  const time = isAsked(asked.time) ? asked.time : timeField(events);
+  const millisOf = ({ record, times }: (typeof events)[number]): number => times.read(record[time ?? ''] ?? '')?.millis ?? 0;
+  const inOrder = events
+    .map((event, place) => ({ event, place, at: millisOf(event) }))
+    .toSorted((one, other) => one.at - other.at || one.place - other.place)
+    .map(({ event }) => event);
+  const firstKey = isAsked(asked.key) ? asked.key : keyField(inOrder, change);
+  const isProcess = isLeader || events.some(({ record }) => record[change] === 'holds');
+  // A slot in some of the messages would give one worker two names.
+  const hasWho = isAsked(asked.who) && (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
+  const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: firstKey, isProcess });
+  const whole = wholeKey(inOrder, change, who, firstKey);
+  const key = whole === 'is one' ? ADDED.wholeKey : firstKey;
+  const whoPrefix = sharedPrefix(inOrder.map(({ record }) => whoIn(record, { who })));
+  const vague = !isKnown && isVaguelyNamed(inOrder, key) ? possibleKeyField(inOrder, { change, who, countsStarts }) : undefined;
+  const possibleKey = whole === 'may be one' ? ADDED.wholeKey : vague;
+  const values = new Set(inOrder.flatMap(({ record }) => (changeIn(record, change) === 'enter' ? (record[possibleKey ?? ''] ?? []) : [])));
+  return {
+    change,
+    explicit,
+    ...(key !== undefined && { key }),
+    ...(possibleKey !== undefined && { possibleKey: { field: possibleKey, values: [...values].slice(0, 2) } }),
+    who,
+    ...(whoPrefix !== '' && { whoPrefix }),
+    ...(time !== undefined && { time }),
+  };
+};
+
+const TIMES: Readonly<Partial<Record<Format, string>>> = { monitor: ADDED.time, operations: 'Call' };
+
+const firstTimeOf = ({ format, records, times }: SampledLog, roles: Roles | undefined): LogTime | undefined => {
+  const field = TIMES[format] ?? roles?.time;
+  const read = records.map((record) => (field === undefined ? undefined : times.read(record[field] ?? '')));
+  const known = read.filter((time) => time !== undefined);
+  const [first] = known;
+  return first && { ...first, precision: Math.min(...known.map(({ precision }) => precision)) };
+};
+
+const SECOND: Nanos = 1e9;
+
+/** One worker may write whole seconds into a log in which others write fractions. One such time alone may have lost its trailing zeros. */
+const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
+  const byWorker = new Map<string, Nanos[]>();
+  for (const record of records) {
+    const time = new LogTimes().read(record[roles.time ?? ''] ?? '');
+    const who = whoIn(record, roles);
+    if (time) byWorker.set(who, [...(byWorker.get(who) ?? []), time.precision]);
+  }
+  return [...byWorker.values()].flatMap((own) => (own.length > 1 && Math.min(...own) >= SECOND ? Math.min(...own) : []));
+};
+
+/** By the fields that the libraries write unless they are told otherwise. */
+const LIBRARIES: readonly (readonly [name: string, fields: readonly string[]])[] = [
+  ['the short format', ['who', 'type', 'key']],
+  ['Bunyan', ['v', 'name', 'hostname', 'pid', 'level', 'msg']],
+  ['pino', ['level', 'time', 'pid', 'hostname']],
+  ['CloudWatch', ['@timestamp', '@logStream']],
+  ['a Docker log', ['log', 'stream', 'time']],
+  ['winston', ['level', 'message', 'timestamp']],
+  ['winston', ['level', 'message']],
+  ['zap', ['level', 'ts', 'caller', 'msg']],
+  ['logrus or slog', ['level', 'msg', 'time']],
+];
+
+const formatNameOf = ({ format, layout, records, firstLine }: SampledLog): string => {
+  if (format === 'monitor') return 'MONITOR of Redis';
+  if (format === 'jepsen') return 'a history of Jepsen';
+  if (format === 'operations') return 'operations of Porcupine';
+  const [record] = records;
+  const has = (name: string): boolean =>
+    record !== undefined && Object.keys(record).some((field) => field === name || field.startsWith(`${name}.`));
+  const library = firstLine.includes('{') || layout !== 'lines' ? LIBRARIES.find(([, fields]) => fields.every(has)) : undefined;
+  return library?.[0] ?? { lines: firstLine.startsWith('{') ? 'lines of JSON' : 'text', table: 'a table', objects: 'JSON' }[layout];
+};

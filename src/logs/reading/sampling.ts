@@ -1,0 +1,120 @@
+/** Reads the beginning of a log: its format, and its first entries about a lock. */
+import { parseObject } from '../../history/parse-object.ts';
+import type { LogFile } from '../files/log-files.ts';
+import { lineIn } from '../formats/line-reader.ts';
+import { LogLines } from '../formats/log-lines.ts';
+import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
+import { isJepsen, isOperation } from '../formats/operations.ts';
+import { hasTable, type Layout } from '../formats/record-reader.ts';
+import { MONITOR_LINE } from '../formats/redis-monitor.ts';
+import { LogTimes } from '../time/log-times.ts';
+import { changeInField, isVague } from '../wording/field-values.ts';
+import { MAY_BE_EXPLICIT, MAY_BE_PLAIN } from '../wording/vocabulary.ts';
+import { namesMessages } from './asked-roles.ts';
+import { entryReader, hasPatterns, type Wording } from './entries.ts';
+
+export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
+
+const HEAD_LINES = 40;
+const SAMPLES = 400;
+/** After this many vague entries, such as `got request`, or entries of known sources, the search for plain ones ends. */
+const MOST_OTHERS = 20_000;
+
+interface Recognised {
+  readonly format: Format;
+  readonly layout: Layout;
+  readonly firstLine: string;
+}
+
+interface SourceSeen {
+  /** One of its lines shows that a worker had the lock. */
+  readonly hasHolds: boolean;
+  /** One of the user's patterns fits one of its lines. */
+  readonly isAsked: boolean;
+}
+
+export interface SampledLog extends Recognised {
+  readonly records: readonly LogRecord[];
+  readonly times: LogTimes;
+  /** By name: the known sources that wrote a line. */
+  readonly sources: ReadonlyMap<string, SourceSeen>;
+}
+
+const recognise = (head: readonly string[]): Recognised => {
+  const lines = head.filter((line) => line.trim() !== '');
+  const [firstLine = ''] = lines;
+  const all = { layout: 'lines', firstLine } as const;
+  if (lines.some((line) => MONITOR_LINE.test(line))) return { ...all, format: 'monitor' };
+  if (lines.filter(isJepsen).length > lines.length / 2) return { ...all, format: 'jepsen' };
+  const isList = /^\s*\[\s*(?:\{|$)/.test(firstLine);
+  const isIndented = /^\s*\{\s*(?:"|$)/.test(firstLine) && !lines.some((line) => line.length === LONGEST_HEAD || parseObject(line));
+  if (isList || isIndented) return { ...all, format: 'records', layout: 'objects' };
+  return { ...all, format: 'records', layout: hasTable(lines) ? 'table' : 'lines' };
+};
+
+const LONGEST_HEAD = 4_000;
+
+const headOf = async (file: LogFile): Promise<string[]> => {
+  const head: string[] = [];
+  const lines = new LogLines(file.name, (bytes, from, to) => {
+    if (head.length < HEAD_LINES) head.push(lineIn(bytes, from, to).slice(0, LONGEST_HEAD));
+  });
+  for await (const chunk of file.open()) {
+    lines.push(chunk);
+    if (head.length >= HEAD_LINES) break;
+  }
+  lines.end();
+  return head;
+};
+
+/** `vague`: the entry has a verb such as `acquired`, and does not say that it is about a lock. */
+export const wordingOf = (record: LogRecord): 'explicit' | 'known' | 'vague' | undefined => {
+  if (record[ADDED.asked.change] !== undefined || isOperation(record)) return 'explicit';
+  if (record[ADDED.source] !== undefined) return record[ADDED.change] === undefined ? undefined : 'known';
+  if (record[ADDED.change] !== undefined) return 'explicit';
+  const values = Object.entries(record).filter(([name, value]) => !isAdded(name) && changeInField(value));
+  if (values.some(([, value]) => !isVague(value))) return 'explicit';
+  return values.length > 0 || record[ADDED.vagueChange] !== undefined ? 'vague' : undefined;
+};
+
+export const sample = async (file: LogFile, wording: Wording, zone: string | undefined): Promise<SampledLog> => {
+  const head = await headOf(file);
+  const recognised = recognise(head);
+  const [times, records, sources] = [new LogTimes(zone), [] as LogRecord[], new Map<string, SourceSeen>()];
+  if (recognised.format === 'monitor') {
+    const [, time = ''] = MONITOR_LINE.exec(head.find((line) => MONITOR_LINE.test(line)) ?? '') ?? [];
+    records.push({ [ADDED.time]: time });
+  }
+  if (recognised.format !== 'records') return { ...recognised, records, times, sources };
+  const seen = { explicit: 0, known: 0, vague: 0 };
+  const hasMessages = namesMessages(wording.asked);
+  const mayBePlain = { test: (text: string) => (seen.vague < SAMPLES ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text) };
+  const reader = entryReader(file, { layout: recognised.layout, times, wording, mayBePlain }, (record, _, isAsked) => {
+    const source = record[ADDED.source];
+    if (source !== undefined) {
+      const before = sources.get(source);
+      const hasHolds = ['enter', 'exit', 'holds'].includes(record[ADDED.change] ?? '') && record[ADDED.ifHeld] === undefined;
+      sources.set(source, { hasHolds: hasHolds || before?.hasHolds === true, isAsked: isAsked || before?.isAsked === true });
+    }
+    const kind = hasMessages && record[ADDED.asked.change] === undefined ? undefined : wordingOf(record);
+    if (!kind) return;
+    seen[kind] += 1;
+    if (seen[kind] <= SAMPLES) records.push(record);
+  });
+  const lines = new LogLines(
+    file.name,
+    (bytes, from, to, end) => {
+      // A chunk has many more lines than the sample needs.
+      if (seen.explicit < SAMPLES) reader.see(bytes, from, to, end);
+    },
+    hasPatterns(wording),
+  );
+  for await (const chunk of file.open()) {
+    lines.push(chunk);
+    if (seen.explicit >= SAMPLES || seen.vague + seen.known >= MOST_OTHERS) break;
+  }
+  lines.end();
+  reader.end?.();
+  const isHistory = records.length > 0 && records.every(isOperation);
+  return { ...recognised, ...(isHistory && { format: 'operations' }), records, times, sources };
+};

@@ -1,0 +1,63 @@
+/** What is known of the order of two lines. */
+import { type Millis, millis, type Nanos } from '../../model/time.ts';
+
+/** A line of a log. */
+export interface LogLine {
+  /** Which log, counted from 0. */
+  readonly log: number;
+  /** Counted from 1. */
+  readonly line: number;
+  readonly at: Nanos;
+}
+
+export interface ChronologyOptions {
+  /** `line`: one log whose lines were written in order. `at`: times decide, and clocks may differ. */
+  readonly by: 'line' | 'at';
+  /** By how much clocks may differ. */
+  readonly clockError: Nanos;
+  readonly logs: readonly TimedLog[];
+  /** The time from which `at` counts. */
+  readonly zero: Millis;
+}
+
+export interface TimedLog {
+  /** The resolution of its times. */
+  readonly precision: Nanos;
+  /** The resolution of its times with a fraction. It is finer where only some workers write whole seconds. */
+  readonly finestPrecision: Nanos;
+  /** Whether its lines stand as they were written, and not as several logs were put together. */
+  readonly isInOrder: boolean;
+}
+
+export class Chronology {
+  readonly by: 'line' | 'at';
+  readonly clockError: Nanos;
+  readonly #logs: readonly TimedLog[];
+  readonly #zero: Millis;
+
+  constructor({ by, clockError, logs, zero }: ChronologyOptions) {
+    this.by = by;
+    this.clockError = clockError;
+    this.#logs = logs;
+    this.#zero = zero;
+  }
+
+  /** Whether `one` was certainly written before `other`. */
+  isBefore(one: LogLine, other: LogLine): boolean {
+    return this.by === 'line' ? one.line < other.line : one.at + this.precisionOf(one) + this.clockError <= other.at;
+  }
+
+  /** Whether the times are so coarse that they leave the order open. Within one log, the order of lines then decides. */
+  isTie(one: LogLine, other: LogLine): boolean {
+    if (this.by === 'line' || (one.log === other.log && this.#logs[one.log]?.isInOrder)) return false;
+    const precision = Math.max(this.precisionOf(one), this.precisionOf(other));
+    return precision > this.clockError && Math.abs(other.at - one.at) < precision;
+  }
+
+  precisionOf({ log, at }: LogLine): Nanos {
+    const timed = this.#logs[log];
+    if (!timed) return 1;
+    const { precision, finestPrecision } = timed;
+    return finestPrecision < precision && Math.round(this.#zero + millis(at)) % 1_000 !== 0 ? finestPrecision : precision;
+  }
+}

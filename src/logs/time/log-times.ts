@@ -1,0 +1,267 @@
+/** Reads the times that logs have: dates in the usual forms, and numbers. */
+import type { Nanos } from '../../model/time.ts';
+import { mayComeTwice, offsetIn } from './time-zone.ts';
+import { mayMean, UNCERTAIN_ZONES } from './zone-names.ts';
+
+/**
+ * The origin of times. Only times with the same origin can be compared. `local`: dates without a time zone. `daytime`: no date either.
+ * `yearless`: dates as syslog writes them. `unknown`: numbers that are no date, such as the uptime of a machine.
+ */
+export type Epoch = 'utc' | 'local' | 'yearless' | 'daytime' | 'unknown';
+
+export interface LogTime {
+  readonly epoch: Epoch;
+  /** Whole milliseconds since 1970, or since the unknown origin. */
+  readonly millis: number;
+  /** What is left of the last millisecond. */
+  readonly nanos: number;
+  /** The resolution of the log: a time in whole seconds may be almost a second too early. */
+  readonly precision: Nanos;
+  /** Minutes east of Greenwich, if the time names its zone. */
+  readonly offset?: number;
+  /** A zone name that gave no offset, such as CST. The time compares only with others of that name. */
+  readonly unresolvedZone?: string;
+  /** It names no zone, and its hour comes twice where summer time ends. */
+  readonly isTwice?: true;
+}
+
+const SECOND: Nanos = 1e9;
+const MILLI: Nanos = 1e6;
+
+const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
+const MONTH = `(?<name>${MONTHS.join('|')})[a-z]*`;
+const HOURS = '(?<hour>\\d{1,2}):(?<minute>\\d\\d)';
+const SECONDS = ':(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?';
+const HALF = '(?:\\s?(?<half>[ap])\\.?m\\b\\.?)?';
+const CLOCK = `${HOURS}(?:${SECONDS})?${HALF}`;
+/** Hours east of Greenwich. Names that several zones share, such as CST and IST, are left out. */
+const ZONE_NAMES = new Map(
+  Object.entries({
+    z: 0,
+    utc: 0,
+    gmt: 0,
+    cet: 1,
+    cest: 2,
+    eet: 2,
+    eest: 3,
+    msk: 3,
+    jst: 9,
+    kst: 9,
+    aest: 10,
+    aedt: 11,
+    est: -5,
+    edt: -4,
+    mst: -7,
+    mdt: -6,
+    pst: -8,
+    pdt: -7,
+  }),
+);
+const OFFSET = '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
+const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
+/** In capitals only. Times without a year take no offset even from a certain name. */
+const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
+const [ZONE_AFTER_TIME, ZONE_IN_TIME] = [new RegExp(`^ ?${ANY_ZONE}`), new RegExp(`[\\d ]${ANY_ZONE}`)];
+
+/** Between a date and its time. */
+const JOINER = '[T_+@|,/:-]';
+const GAP = `(?:${JOINER}|,?\\s+(?:[@|-] )?)`;
+const MONTH_AND_DAY = '(?<month>0[1-9]|1[0-2])(?<day>0[1-9]|[12]\\d|3[01])';
+
+const ANY_CLOCK = /\d:\d\d/;
+
+/** The one that matches furthest left in a line is taken. */
+const FORMS: readonly RegExp[] = [
+  // 2026-03-04T10:15:02.120Z · 2026/03/04 10:15:02 · 2026-03-04 10:15:02,120
+  `(?<year>\\d{4})[-/.](?<month>\\d\\d?)[-/.](?<day>\\d\\d?)${GAP}${CLOCK}${ZONE}`,
+  // 20260304-10:15:02
+  `(?<year>20\\d\\d)${MONTH_AND_DAY}${GAP}${CLOCK}${ZONE}`,
+  // 04/Mar/2026:10:15:02 +0000 · 4 Mar 2026 10:15:02 GMT
+  `(?<day>\\d{1,2})[ /-]${MONTH}[ /-](?<year>\\d{4})[: ,]+${CLOCK}${ZONE}`,
+  // Wed Mar  4 10:15:02 UTC 2026 · Mar 4, 2026 10:15:02 AM
+  `${MONTH}\\.?\\s+(?<day>\\d{1,2}),?\\s+(?<year>\\d{4}),?\\s+(?:@\\s+)?${CLOCK}${ZONE}`,
+  `${MONTH}\\s+(?<day>\\d{1,2})\\s+${CLOCK}${ZONE}(?:\\s+[A-Z]{3,4})?\\s+(?<year>(?:19|20)\\d\\d)\\b`,
+  // Mar  4 10:15:02
+  `${MONTH}\\s+(?<day>\\d{1,2})\\s+${CLOCK}`,
+  // 04.03.2026 10:15:02, as it is written where dots are
+  `(?<day>\\d{1,2})\\.(?<month>\\d{1,2})\\.(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
+  // 3/4/2026 10:15:02
+  `(?<one>\\d{1,2})/(?<other>\\d{1,2})/(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
+  // I0304 10:15:02.120000, as Kubernetes writes it
+  `\\b[IWEF](?<month>[01]\\d)(?<day>[0-3]\\d) ${CLOCK}`,
+  // 0304+10:15:02. Before a space, a bar or a comma, four digits are more often a process.
+  `(?<![\\w-])${MONTH_AND_DAY}[T_+-]${HOURS}${SECONDS}`,
+  // 10:15:02
+  `${HOURS}${SECONDS}${HALF}`,
+].map((form) => new RegExp(`(?<![\\d:.])${form}(?!\\d)`, 'i'));
+
+const NUMBER = /^(-?\d+)(?:\.(\d+))?$/;
+/** A leap year, to count the days of dates that do not name theirs. It is never shown. */
+const SOME_YEAR = 2024;
+const HALF_DAY = 12 * 3_600_000;
+
+/** A number that gives a date between 2008 and 2099 in one of these units counts from 1970. Any other has an unknown origin. */
+const UNITS: readonly { readonly digits: number; readonly nanos: Nanos }[] = [
+  { digits: 0, nanos: SECOND },
+  { digits: 3, nanos: MILLI },
+  { digits: 6, nanos: 1e3 },
+  { digits: 9, nanos: 1 },
+];
+const [EARLIEST, LATEST] = [1.2e9, 4.1e9];
+
+/** Where in a line its time stands. */
+export interface TimeInText {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A time further right belongs to the message. */
+const HEAD = 200;
+
+/** Reads the times of one log. It remembers how the first ones are written. */
+export class LogTimes {
+  readonly #zone: string | undefined;
+  /** The form of the last time that was read, and of the last that was found in a line. */
+  #form: RegExp | undefined;
+  #found: RegExp | undefined;
+  #unit: (typeof UNITS)[number] | 'unknown' | undefined;
+  #dayFirst: boolean | undefined;
+  #hasGuessedMonth = false;
+  #finest: Nanos = Number.POSITIVE_INFINITY;
+  /** For times without a date: the last one, and the days that have passed since the first. */
+  #latest = 0;
+  #days = 0;
+
+  /** `zone`: of times that do not name theirs, such as `Europe/Berlin` or `+01:00`. */
+  constructor(zone?: string) {
+    this.#zone = zone;
+  }
+
+  /** A date such as 03/04/2026 was taken for March, and no other date has confirmed that the month comes first. */
+  get isAmbiguous(): boolean {
+    return this.#hasGuessedMonth && this.#dayFirst !== false;
+  }
+
+  /** @returns undefined if the value is no time */
+  read(value: string): LogTime | undefined {
+    return NUMBER.test(value) ? this.#number(value) : this.#date(value);
+  }
+
+  /** The first time in a line of text. */
+  find(line: string): TimeInText | undefined {
+    const head = line.slice(0, HEAD);
+    const known = this.#found?.exec(head);
+    if (known && known.index <= 1) return withZoneName(known);
+    const seconds = /^\W{0,3}(\d{10}(?:\.\d+)?|\d{13}|\d{16}|\d{19})(?!\d)/.exec(head);
+    if (seconds?.[1] !== undefined) {
+      const from = seconds[0].length - seconds[1].length;
+      return { from, to: seconds[0].length };
+    }
+    if (!ANY_CLOCK.test(head)) return undefined;
+    let first: RegExpExecArray | undefined;
+    for (const form of FORMS) {
+      const match = form.exec(head);
+      if (match && (!first || match.index < first.index)) [first, this.#found] = [match, form];
+    }
+    return first && withZoneName(first);
+  }
+
+  #date(text: string): LogTime | undefined {
+    let match = this.#form?.exec(text);
+    if (match?.index !== 0) {
+      this.#form = FORMS.find((form) => form.test(text));
+      match = this.#form?.exec(text);
+    }
+    const parts = match?.groups;
+    if (!parts) return undefined;
+    const { second, fraction = '', year } = parts;
+    const wall = this.#wallClock(parts);
+    if (Number.isNaN(wall)) return undefined;
+    const [millis, rest] = [Number(fraction.slice(0, 3).padEnd(3, '0')), Number(fraction.slice(3).padEnd(6, '0'))];
+    const isDated = parts['day'] !== undefined || parts['one'] !== undefined;
+    const zoneOffset = offsetOf(parts);
+    const offset = zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
+    return {
+      epoch: !isDated ? 'daytime' : year === undefined ? 'yearless' : offset === undefined ? 'local' : 'utc',
+      millis: (isDated ? wall : this.#sameDay(wall)) + millis - (offset ?? 0) * 60_000,
+      nanos: rest,
+      precision: this.#precision(second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length),
+      ...(offset !== undefined && { offset }),
+      ...(zoneOffset === undefined && this.#zoneDoubts(text, isDated ? wall : undefined, offset)),
+    };
+  }
+
+  /** For a time without an offset of its own. `offset`: that of `--zone`. */
+  #zoneDoubts(text: string, wall: number | undefined, offset: number | undefined): Pick<LogTime, 'unresolvedZone' | 'isTwice'> {
+    const name = ZONE_IN_TIME.exec(text)?.[1];
+    return {
+      ...(name !== undefined && !mayMean(name, offset) && { unresolvedZone: name }),
+      ...(wall !== undefined && mayComeTwice(wall, this.#zone) && { isTwice: true }),
+    };
+  }
+
+  /** Go leaves out zeros at the end of a fraction, so the finest time tells the resolution of all. */
+  #precision(ofThis: Nanos): Nanos {
+    this.#finest = Math.min(this.#finest, Math.max(1, ofThis));
+    return this.#finest;
+  }
+
+  #wallClock(parts: Readonly<Record<string, string | undefined>>): number {
+    const { year, minute, second = '0', half } = parts;
+    const hour = Number(parts['hour']);
+    const [month, day] = this.#monthAndDay(parts);
+    const hours = half === undefined ? hour : (hour % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
+    if (hours > 24 || Number(minute) > 59 || Number(second) > 60 || month < 0 || month > 11 || day < 1 || day > 31) return Number.NaN;
+    return Date.UTC(Number(year ?? SOME_YEAR), month, day, hours, Number(minute), Number(second));
+  }
+
+  #monthAndDay({ name, month, day, one, other }: Readonly<Record<string, string | undefined>>): readonly [month: number, day: number] {
+    if (one !== undefined && other !== undefined) {
+      if (Number(one) > 12) this.#dayFirst = true;
+      else if (Number(other) > 12) this.#dayFirst = false;
+      this.#hasGuessedMonth ||= this.#dayFirst === undefined && one !== other;
+      return this.#dayFirst ? [Number(other) - 1, Number(one)] : [Number(one) - 1, Number(other)];
+    }
+    return [name === undefined ? Number(month ?? 1) - 1 : MONTHS.indexOf(name.toLowerCase().slice(0, 3)), Number(day ?? 1)];
+  }
+
+  /** Past midnight, times of day begin anew. */
+  #sameDay(wall: number): number {
+    if (wall < this.#latest - HALF_DAY) this.#days += 1;
+    this.#latest = wall;
+    return wall + this.#days * 2 * HALF_DAY;
+  }
+
+  /** Digits are read apart, since a double rounds nanoseconds since 1970. */
+  #number(text: string): LogTime | undefined {
+    const [, whole = '', fraction = ''] = NUMBER.exec(text) ?? [];
+    this.#unit ??= UNITS.find(({ digits }) => isDate(Number(whole) / 10 ** digits)) ?? 'unknown';
+    if (this.#unit === 'unknown') {
+      // A fraction leaves open which unit it is, and only the order of these numbers counts.
+      const count = Number(whole);
+      return { epoch: 'unknown', millis: Math.floor(count / MILLI), nanos: ((count % MILLI) + MILLI) % MILLI, precision: 1 };
+    }
+    const { digits, nanos } = this.#unit;
+    const seconds = digits === 0 ? whole : whole.slice(0, -digits);
+    const below = (digits === 0 ? '' : whole.slice(-digits)) + fraction;
+    return {
+      epoch: 'utc',
+      millis: Number(seconds) * 1_000 + Number(below.slice(0, 3).padEnd(3, '0')),
+      nanos: Number(below.slice(3, 9).padEnd(6, '0')),
+      precision: this.#precision(nanos / 10 ** fraction.length),
+    };
+  }
+}
+
+const withZoneName = ({ index, input, 0: time }: RegExpExecArray): TimeInText => {
+  const end = index + time.length;
+  return { from: index, to: end + (ZONE_AFTER_TIME.exec(input.slice(end))?.[0].length ?? 0) };
+};
+
+const isDate = (seconds: number): boolean => seconds > EARLIEST && seconds < LATEST;
+
+/** Minutes east of Greenwich, if the time names its zone. */
+const offsetOf = ({ zoneName, sign, hours, minutes = '0' }: Readonly<Record<string, string | undefined>>): number | undefined => {
+  if (zoneName !== undefined) return 60 * (ZONE_NAMES.get(zoneName.toLowerCase()) ?? 0);
+  return sign === undefined ? undefined : (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+};

@@ -1,0 +1,74 @@
+/** Writes what happened around the overlaps in people's logs as a history, so that every report can draw it. */
+
+import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../../model/event.ts';
+import { isoDate } from '../../model/time.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import type { JudgedLogs } from '../overlaps/judge-logs.ts';
+import type { LogLine } from '../time/chronology.ts';
+
+export interface DrawnLog {
+  /** The same result, with the lines of this history. */
+  readonly result: RunResult;
+  /** Lines of JSON. */
+  readonly history: string;
+}
+
+/** Nothing is known of the lock, and it is expected to hold. */
+const beginOf = ({ calendar, span, logs }: JudgedLogs, contenders: readonly string[], keys: readonly string[]): EventOf<'begin'> => ({
+  writer: 'conductor',
+  incarnation: 1,
+  seq: 1,
+  at: 0,
+  type: 'begin',
+  version: HISTORY_VERSION,
+  scenario: '',
+  lock: '',
+  topology: 'single',
+  infra: '',
+  seed: '',
+  keys: [...keys],
+  contenders: [...contenders],
+  nodes: [],
+  expectation: { kind: 'violations', required: [], allowed: [] },
+  thresholds: [],
+  coverage: { faultsMeetLiveLock: false },
+  origin: '0',
+  startedAt:
+    span && logs.some(({ reading: { epoch } }) => epoch === 'utc' || epoch === 'local') ? isoDate(calendar.wallClock(span[0])) : '',
+});
+
+export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
+  const { excerpt } = judged.finder;
+  const marks = excerpt.flatMap(({ who, key, enter, exit }) => [
+    ...(enter ? [{ who, key, type: 'enter' as const, line: enter }] : []),
+    ...(exit ? [{ who, key, type: 'exit' as const, line: exit }] : []),
+  ]);
+  const inOrder = marks.toSorted((one, other) => compare(judged, one.line, other.line));
+  const seqs = new Map<string, number>();
+  const events = inOrder.map(({ who, key, type, line }): HistoryEvent => {
+    const seq = (seqs.get(who) ?? 0) + 1;
+    seqs.set(who, seq);
+    return { writer: who, incarnation: 1, seq, at: line.at, type, op: seq, key };
+  });
+  const lineOf = new Map(inOrder.map(({ line }, index) => [`${judged.logs[line.log]?.name}:${line.line}`, index + 2]));
+  const begin = beginOf(judged, [...seqs.keys()], [...new Set(excerpt.map(({ key }) => key))]);
+  return {
+    result: {
+      ...result,
+      events: events.length + 1,
+      checks: result.checks.map((check) => ({
+        ...check,
+        findings: check.findings.map((finding) => ({
+          ...finding,
+          lines: (finding.quotes ?? [])
+            .flatMap(({ file, line }) => lineOf.get(`${file}:${line}`) ?? [])
+            .toSorted((one, other) => one - other),
+        })),
+      })),
+    },
+    history: [begin, ...events].map((event) => `${JSON.stringify(event)}\n`).join(''),
+  };
+};
+
+const compare = ({ chronology }: JudgedLogs, one: LogLine, other: LogLine): number =>
+  chronology.by === 'line' ? one.line - other.line : one.at - other.at || one.log - other.log || one.line - other.line;

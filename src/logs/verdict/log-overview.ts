@@ -1,0 +1,69 @@
+/** What was read in the logs of other programs, so that a wrong guess is seen at once. */
+
+import { list, plural } from '../../model/phrases.ts';
+import { ADDED } from '../formats/log-record.ts';
+import type { JudgedLogs, SomeNames } from '../overlaps/judge-logs.ts';
+import type { LogReading } from '../reading/log-reading.ts';
+import { hasEvents } from '../sources/log-source.ts';
+import { isOfOneDay } from './log-findings.ts';
+
+export interface LogOverview {
+  /** Logs, lines, times, workers and locks. */
+  readonly parts: readonly string[];
+  /** How each kind of log was read. */
+  readonly readings: readonly string[];
+}
+
+const NAMES_SHOWN = 5;
+
+export const overviewOf = (judged: JudgedLogs): LogOverview => {
+  const { logs, span, calendar, workers, keys } = judged;
+  const matched = logs.reduce((sum, log) => sum + log.matched, 0);
+  const others = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - matched);
+  const isTimed = span !== undefined && logs.some(({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown');
+  const isOneDay = isOfOneDay(judged);
+  const times = isTimed ? span.map((line) => `${isOneDay ? '' : `${calendar.day(line)} `}${calendar.timeOfDay(line, 0)}`) : [];
+  return {
+    parts: [
+      `${plural(logs.length, 'log')}, ${plural(matched, 'line')} read as lock events, ${plural(others, 'other')}${unreadInWords(logs)}`,
+      ...(times.length > 0 ? [times.join(' to ')] : []),
+      ...(matched > 0 ? [namesInWords('worker', workers), namesInWords('lock', keys)] : []),
+    ],
+    readings: [
+      ...new Set(logs.flatMap(({ reading, matched: ofThis }) => (ofThis > 0 ? readingsInWords(reading) : []))),
+      ...(logs[0]?.reading.wording.passedOver ?? []).map(
+        (name) => `the lines of ${name} are not judged: --source ${name.includes(' ') ? `'${name}'` : name} judges them`,
+      ),
+    ],
+  };
+};
+
+const unreadInWords = (logs: JudgedLogs['logs']): string => {
+  const count = logs.reduce((sum, { unread }) => sum + unread.count, 0);
+  const first = logs.find(({ unread }) => unread.count > 0);
+  return first ? ` (${count} of them about a lock, the first is ${first.name}:${first.unread.first})` : '';
+};
+
+const namesInWords = (what: string, { first, count, isCut }: SomeNames): string => {
+  const [only] = first;
+  if (count <= 1) return only ? `${what} ${only}` : `one ${what}`;
+  const names = first
+    .slice(0, NAMES_SHOWN)
+    .map((name) => name || 'one without a name')
+    .join(', ');
+  return count <= NAMES_SHOWN ? `${what}s ${names}` : `${isCut ? 'more than ' : ''}${plural(count, what)} (${names}, …)`;
+};
+
+const readingsInWords = ({ format, formatName, roles, fields, wording }: LogReading): string[] => {
+  if (format !== 'records') return [`read as ${formatName}`];
+  const sources = wording.sources.filter(hasEvents).map(({ name }) => name);
+  const what = sources.length > 0 ? `${list(sources)} (${formatName})` : formatName;
+  return roles.map(({ change, key, who }, index) => {
+    const isField = fields.includes(change);
+    return `${index === 0 ? `read as ${what}` : 'and other lines'}: ${list([
+      `the worker is ${who.length === 0 ? 'not named' : who.join(' plus ')}`,
+      `the lock ${key === undefined ? 'has no name' : `is ${key}`}`,
+      ...(isField ? [`${change} says what happened`] : change === ADDED.asked.change ? [`your options say what happened`] : []),
+    ])}`;
+  });
+};

@@ -1,0 +1,350 @@
+/** Comes to a verdict on the logs of other programs, in the form that a run's has. */
+
+import { judge } from '../../judge/verdict/judge.ts';
+import type { Expectation } from '../../model/expectation.ts';
+import { OVERLAP_CLASSES } from '../../model/failures.ts';
+import { EVER } from '../../model/period.ts';
+import { duration, list, plural } from '../../model/phrases.ts';
+import { millis, nanos } from '../../model/time.ts';
+import type { CheckResult, Finding, Quote, RunResult } from '../../model/verdict.ts';
+import { writerOf } from '../files/log-files.ts';
+import type { JudgedLogs } from '../overlaps/judge-logs.ts';
+import type { LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
+import { NO_NAME, type Roles } from '../reading/roles.ts';
+import type { LogLine } from '../time/chronology.ts';
+import { LogWords, WRITE_DATES } from './log-findings.ts';
+import { hasOnlyCopies, oneSided } from './one-sided-logs.ts';
+
+export interface LogVerdictOptions {
+  readonly judged: JudgedLogs;
+  readonly quoteOf: (line: LogLine) => Quote;
+  readonly expectation: Expectation;
+  /** What a second reading of the logs leaves open. It prevents a pass. */
+  readonly openQuestion?: string;
+  /** Of redlock-chaos. */
+  readonly version: string;
+}
+
+/** Every line that a verdict quotes. */
+export const quotedLines = ({ finder, repeats, logs, disorder, missed, redelivery = [] }: JudgedLogs): LogLine[] => [
+  ...redelivery,
+  ...missed,
+  ...unknownCommands(logs).map(({ line }) => line),
+  ...(disorder && 'lines' in disorder ? disorder.lines : []),
+  ...logs.flatMap(({ late }, log) => (late ? [lateLine(log, late)] : [])),
+  ...finder.overlaps.flatMap(linesOfOverlap),
+  ...finder.doubts.flatMap(({ holds }) => holds.flatMap(linesOfHold)),
+  ...[...(repeats?.repeats ?? []), repeats?.close, repeats?.zoneDependent].flatMap(
+    (repeat) => repeat?.turns.map(({ enter }) => enter) ?? [],
+  ),
+];
+
+/** The first few on keys that were taken as locks. */
+const unknownCommands = (logs: JudgedLogs['logs']): { readonly key: string; readonly line: LogLine }[] =>
+  logs.flatMap(({ unknownCommands: all }, log) => [...all].slice(0, 3).map(([key, line]) => ({ key, line: { log, line, at: 0 } })));
+
+const lateLine = (log: number, { line }: { readonly line: number }): LogLine => ({ log, line, at: 0 });
+
+const linesOfHold = ({ enter, exit }: LoggedHold): LogLine[] => [enter, exit].flatMap((line) => line ?? []);
+
+/** Each `enter`, and what shows that the first holder was still inside then. */
+const linesOfOverlap = ({ holds }: LoggedOverlap): LogLine[] => {
+  const ends = holds.flatMap(({ exit, seen }) => exit ?? seen ?? []);
+  const first = ends.toSorted((one, other) => one.at - other.at || one.line - other.line)[0];
+  return [...holds.flatMap(({ enter }) => enter ?? []), ...(first ? [first] : [])];
+};
+
+export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version }: LogVerdictOptions): RunResult => {
+  const { finder, repeats, logs } = judged;
+  const words = new LogWords(judged);
+  const find = (text: string, lines: readonly LogLine[], rest: Partial<Finding> = {}): Finding => ({
+    check: 'mutual-exclusion',
+    text,
+    contenders: [],
+    lines: logs.length === 1 ? lines.map(({ line }) => line).toSorted((one, other) => one - other) : [],
+    ...(lines.length > 0 && { quotes: lines.map(quoteOf) }),
+    counts: false,
+    ...rest,
+  });
+  const doubts = [...doubtsOf(judged, words, find), ...(openQuestion === undefined ? [] : [find(openQuestion, [])])];
+  const isReadable = !judged.disorder && unnamedLock(judged) === undefined;
+  const overlaps = isReadable
+    ? finder.overlaps.filter((overlap) => !isInRepeatedHour(judged, overlap) && !isUnknownKey(judged, overlap))
+    : [];
+  const violations = overlaps.map(
+    (overlap): Finding =>
+      find(words.overlap(overlap), linesOfOverlap(overlap), {
+        class: overlap.isOverrun ? 'overrun' : 'split-brain',
+        key: overlap.holds[0]?.key ?? '',
+        contenders: overlap.holds.map(({ who }) => who),
+        from: overlap.from,
+        to: overlap.to,
+        counts: objectionTo(judged, overlap) === undefined,
+        ...objectionTo(judged, overlap),
+      }),
+  );
+  const isViolated = violations.some(({ counts }) => counts);
+  const exclusion: CheckResult = {
+    name: 'mutual-exclusion',
+    verdict: isViolated
+      ? 'fail'
+      : doubts.length > 0 || violations.length > 0
+        ? 'inconclusive'
+        : finder.holds > 0 && !hasOnlyStarts(judged)
+          ? 'pass'
+          : 'info',
+    measured: isViolated
+      ? { what: plural(finder.overlapCount, 'overlap'), value: lengthOf(finder.longest) }
+      : { what: 'holds compared', value: doubts.length > 0 || hasOnlyStarts(judged) ? 'not certain' : `${finder.holds}, none overlap` },
+    values: {
+      holds: finder.holds,
+      ...Object.fromEntries(OVERLAP_CLASSES.map((name) => [name, 0])),
+      'split-brain': finder.overlapCount - finder.overrunCount,
+      overrun: finder.overrunCount,
+      indeterminate: finder.doubts.length,
+      longestMillis: finder.longest ? Math.round(millis(finder.longest.to - finder.longest.from)) : 0,
+    },
+    findings: isViolated ? violations : [...violations, ...doubts],
+  };
+  const checks = [exclusion, ...(repeats ? [isReadable ? oncePer(judged, words, find) : ONCE_PER_UNKNOWN] : [])];
+  const damage = logs.flatMap(({ broken, name }) =>
+    broken
+      .slice(0, 10)
+      .map((line) => ({ kind: 'unreadable' as const, line, text: logs.length === 1 ? 'not JSON' : `not JSON, in ${name}` })),
+  );
+  const isEmpty = logs.every(({ matched }) => matched === 0);
+  const judgement = judge({ checks, damage, unproved: isEmpty ? [nothingMatched(judged)] : [] }, expectation);
+  const found = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts).map(({ text }) => text));
+  const { verdict, expected, asExpected, accepted, exitCode } = judgement;
+  return {
+    scenario: '',
+    lock: '',
+    topology: '',
+    infra: '',
+    seed: '',
+    verdict,
+    expected,
+    asExpected,
+    ...(accepted !== undefined && { accepted }),
+    exitCode,
+    checks,
+    outcome: found.length > 0 ? found.slice(0, 3) : verdict === 'holds' ? passInWords(judged, words) : [],
+    ...(found[0] !== undefined && { inShort: found[0] }),
+    doubts: judgement.doubts,
+    phases: [],
+    versions: { 'redlock-chaos': version },
+    images: {},
+    events: logs.reduce((sum, { lines }) => sum + lines, 0),
+    folder: '',
+  };
+};
+
+type Find = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
+
+/** Two locks that are taken for one look like an overlap. If nothing met, their names do not matter. */
+export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['possibleKey'] =>
+  finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0 || (repeats?.count === 0 && finder.exits === 0)
+    ? undefined
+    : logs.flatMap(({ reading, matched }) => (matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : []))[0];
+
+const unnamedLock = (judged: JudgedLogs): string | undefined => {
+  const field = possibleKeyOf(judged)?.field;
+  return (
+    field &&
+    `Nothing says which ${judged.repeats ? 'job' : 'lock'} each line is about, and ${field} may name it. Say where the name is with --key.`
+  );
+};
+
+const isUnknownKey = ({ logs }: JudgedLogs, { holds }: LoggedOverlap): boolean =>
+  logs.some((log) => log.unknownCommands.has(holds[0]?.key ?? ''));
+
+const HOUR = nanos(3_600_000);
+const DAY = 24 * HOUR;
+/** Swapping day and month moves a date by at least this much. */
+const SWAP = 26 * DAY;
+const HALF_YEAR = 183 * DAY;
+
+/** Where an hour came twice, two holds with the same times may have been an hour apart. */
+const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): boolean =>
+  logs.some(({ hourTwice }) => hourTwice !== undefined && to - from <= HOUR && Math.abs(from - hourTwice) < 2 * HOUR);
+
+/** A line that was put on the wrong day meets nobody. It shows in how much time the logs seem to cover. */
+const uncertainDays = ({ logs, span }: JudgedLogs): string[] => {
+  const length = span ? span[1].at - span[0].at : 0;
+  if (length >= DAY && logs.some(({ reading }) => reading.epoch === 'daytime'))
+    return [`These times have no dates and pass midnight, so it is unknown which lines are of the same day. ${WRITE_DATES}`];
+  if (length >= HALF_YEAR && logs.some(({ reading }) => reading.epoch === 'yearless'))
+    return [`These dates have no year, and may pass New Year. ${WRITE_DATES}`];
+  const ambiguous = logs.find(({ hasAmbiguousDates }) => hasAmbiguousDates);
+  return ambiguous && length >= SWAP
+    ? [`The dates of ${ambiguous.name} do not say whether the day or the month comes first. ${WRITE_DATES}`]
+    : [];
+};
+
+/** With `--once-per`, a log without ends still shows how often the work began. */
+const hasOnlyStarts = ({ repeats, finder }: JudgedLogs): boolean => repeats !== undefined && finder.exits === 0;
+
+const REDELIVERED =
+  'A job was handed out again, and no line says that it had failed. It ran twice unless the first worker dropped it. Add the lines up to the end of both runs.';
+
+/** Disorder may have caused all other doubts, so it is reported alone. */
+const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Finding[] => {
+  const { disorder, logs, finder } = judged;
+  if (disorder) return [find(words.disorder(disorder), 'lines' in disorder ? disorder.lines : [])];
+  const unnamed = unnamedLock(judged);
+  if (unnamed !== undefined) return [find(unnamed, [])];
+  const lateLines = logs.flatMap(({ late }, log) => {
+    if (!late) return [];
+    const [line, before] = [late.line, late.predecessor].map((number) => words.where({ log, line: number, at: 0 }));
+    const text = `${line?.replace(/^line/, 'Line')} is ${duration(millis(late.by))} older than ${before}${late.who === '' ? '' : `, and both are of ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
+    return find(text, [lateLine(log, late)]);
+  });
+  if (lateLines.length > 0) return lateLines;
+  const twice = logs.flatMap(({ hourTwice }, log) => (hourTwice === undefined ? [] : [{ log, line: 0, at: hourTwice }]))[0];
+  if (twice)
+    return [
+      find(
+        `Summer time ended on ${judged.calendar.day(twice)}, and one hour came twice. These times name no zone, so nobody knows which of the two they mean. Judge what was before and what came after it.`,
+        [],
+      ),
+    ];
+  const unread = [
+    ...uncertainDays(judged).map((text) => find(text, [])),
+    ...logs.flatMap(({ tooLong }, log) => (tooLong === undefined ? [] : find(words.tooLong({ log, line: tooLong, at: 0 }), []))),
+    ...unknownCommands(logs).map(({ key, line }) => find(words.unknownCommand(line, key), [line])),
+    ...judged.missed.map((line) => find(words.missed(line), [line])),
+  ];
+  if (judged.redelivery) return [...unread, find(REDELIVERED, judged.redelivery)];
+  if (hasOnlyStarts(judged) || hasOnlyCopies(judged) || (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1))
+    return [...unread, ...oneSided(judged).map((text) => find(text, []))];
+  if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '')
+    return [
+      find(
+        "These lines do not say which worker it was. Name the field that does, such as --who hostname; or give each worker's log as a file of its own.",
+        [],
+      ),
+    ];
+  return [
+    ...finder.doubts.map((doubt) => find(words.doubt(doubt), doubt.holds.flatMap(linesOfHold))),
+    ...unread,
+    ...[...unreadLogs(judged), ...oneSided(judged)].map((text) => find(text, [])),
+  ];
+};
+
+/** A log without a lock event may be of a program that has other words for them. */
+const unreadLogs = ({ logs }: JudgedLogs): string[] => {
+  const understood = new Set(logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])));
+  const names = logs.flatMap(({ name, reading, matched, unread }) =>
+    matched > 0 ||
+    reading.firstLine === '' ||
+    reading.wording.asked.enter !== undefined ||
+    (understood.has(writerOf(name)) && unread.count === 0)
+      ? []
+      : name,
+  );
+  if (understood.size === 0 || names.length === 0) return [];
+  return [
+    `No line of ${list(names)} was read as a lock event. Leave out the logs of workers that never had the lock, or name the lines that count with --enter and --exit.`,
+  ];
+};
+
+/** The doubt about the order or the names of the locks is reported once, with mutual exclusion. */
+const ONCE_PER_UNKNOWN: CheckResult = {
+  name: 'once-per',
+  verdict: 'info',
+  measured: { what: 'repeats', value: 'not certain' },
+  values: { repeats: 0 },
+  findings: [],
+};
+
+const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): CheckResult => {
+  const { repeats: all = [], count = 0, close, zoneDependent, period } = repeats ?? {};
+  const findings = all.map((repeat) =>
+    find(
+      words.repeat(repeat),
+      repeat.turns.map(({ enter }) => enter),
+      { check: 'once-per', key: repeat.key, contenders: repeat.turns.map(({ who }) => who), counts: true },
+    ),
+  );
+  const uncertain = zoneDependent ?? close;
+  const doubts = uncertain
+    ? [
+        find(
+          zoneDependent ? words.zoneDependentRepeat(uncertain) : words.closeRepeat(uncertain),
+          uncertain.turns.map(({ enter }) => enter),
+          { check: 'once-per' },
+        ),
+      ]
+    : [];
+  return {
+    name: 'once-per',
+    verdict: count > 0 ? 'fail' : uncertain ? 'inconclusive' : 'pass',
+    measured: {
+      what: period === EVER ? 'once per job' : `once per ${period?.words}`,
+      value: count > 0 ? `${plural(count, 'time')} more than once` : 'never more often',
+    },
+    values: { repeats: count },
+    findings: count > 0 ? findings : doubts,
+  };
+};
+
+const lengthOf = (longest: LoggedOverlap | undefined): string =>
+  longest && longest.to > longest.from ? `the longest for ${duration(millis(longest.to - longest.from))}` : 'two holders at once';
+
+/** Why an overlap may not be one. */
+const objectionTo = (judged: JudgedLogs, overlap: LoggedOverlap): { readonly why: string } | undefined => {
+  if (hasBrokenLine(judged, linesOfOverlap(overlap))) return { why: 'a line between these cannot be read, and may say otherwise' };
+  return overlap.holds.some(({ who }) => who === NO_NAME)
+    ? { why: 'one of these lines names no worker, so both may be the same' }
+    : undefined;
+};
+
+/** A broken line between two others may have been the `exit` that is missing. */
+const hasBrokenLine = ({ logs }: JudgedLogs, lines: readonly LogLine[]): boolean =>
+  logs.some(({ broken, tooLong }, log) => {
+    const numbers = lines.flatMap((one) => (one.log === log ? one.line : []));
+    return broken.concat(tooLong ?? []).some((line) => line > Math.min(...numbers) && line < Math.max(...numbers));
+  });
+
+const nothingMatched = ({ logs }: JudgedLogs): string => {
+  const log = logs.find(({ reading }) => reading.firstLine !== '');
+  if (!log) return 'There is nothing to read: no line is written yet';
+  const advice = log.reading.wording.sources.flatMap((source) => source.advice ?? []);
+  const isAsked = log.reading.wording.asked.enter !== undefined;
+  return [isAsked ? 'No line fits --enter.' : 'No line says plainly that a lock was acquired or released.', ...advice].join(' ');
+};
+
+const assumptionsOf = ({ chronology: { by, clockError }, logs }: JudgedLogs): string[] => {
+  if (logs.every(({ reading }) => reading.format !== 'records')) return [];
+  if (by === 'line') return ['The order of the lines decided, which assumes that all workers appended to this one file.'];
+  return clockError > 0 ? [`This assumes that clocks differ by at most ${duration(millis(clockError))} (--clock-error).`] : [];
+};
+
+const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
+  const { finder, repeats, workers, haveRivals } = judged;
+  const [only] = workers.count === 1 ? workers.first : [];
+  const limits = [
+    ...(repeats?.closest ? [words.closestStarts(repeats.closest)] : []),
+    ...(only ? [`${only} is the only worker in these logs. If there are others, add their logs.`] : []),
+  ];
+  if (repeats?.period === EVER) return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...limits];
+  if (hasOnlyStarts(judged))
+    return [
+      `${plural(finder.holds, 'start')}, and never two in one ${repeats?.period.words}.`,
+      ...limits,
+      'Overlaps were not looked for: no line says when the work ended (--exit).',
+    ];
+  return [
+    `${plural(finder.holds, 'hold')}, and never ${forbiddenInWords(judged)}${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
+    ...limits,
+    ...(finder.wasShared || haveRivals || only ? [] : ['No two workers had the same lock.']),
+    ...(words.closest === undefined ? [] : [words.closest]),
+    ...assumptionsOf(judged),
+    'That is no proof that the lock is safe: these logs show what happened, and not what can happen.',
+  ];
+};
+
+const forbiddenInWords = ({ finder, permits }: JudgedLogs): string => {
+  if (permits > 1) return `more than ${permits} at once`;
+  return finder.hasReaders ? 'a writer beside another holder' : 'two at once';
+};

@@ -1,0 +1,101 @@
+import { expect, it } from 'vitest';
+import { TapLines } from '../witness/tap-lines.fixture.ts';
+import { isHandedOver, keyUsesIn, patternOf } from './lock-discovery.ts';
+import { chooseKind, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
+
+const traitsOf = ({ events }: TapLines, key?: string) => {
+  const uses = keyUsesIn(events, key);
+  const kind = chooseKind(uses, undefined, key === undefined ? {} : { key });
+  return kind && serviceOnRedis(kind, { uses, log: undefined, loadedAt: undefined });
+};
+
+const withOtherKeys = (): TapLines =>
+  new TapLines()
+    .calls('c1', 'SET', 'cache:1', { what: 'created', ttl: 60_000 })
+    .calls('c1', 'SET NX', 'session:1', { what: 'created', ttl: 60_000 })
+    .calls('c1', 'SET', 'session:1', { what: 'overwritten' })
+    .calls('c1', 'script 111111', 'rate:1', { what: 'created', ttl: 100 })
+    .calls('c1', 'script 222222', 'job:1', { what: 'created' })
+    .wait(2_000)
+    .expires('rate:1')
+    .calls('c1', 'script 111111', 'rate:1', { what: 'created', ttl: 100 })
+    .calls('c1', 'script 333333', 'job:1', { what: 'deleted' })
+    .calls('c1', 'DEL', 'cache:1', { what: 'deleted' })
+    .calls('c1', 'DEL', 'session:1', { what: 'deleted' });
+
+it('takes no cache, session, rate limit or job for a lock, unless --key names it', () => {
+  expect(traitsOf(withOtherKeys())).toBeUndefined();
+  expect(traitsOf(withOtherKeys(), 'cache:*')?.service?.locks).toEqual({
+    pattern: 'cache:*',
+    parts: [2],
+    acquires: ['SET'],
+    releases: ['DEL'],
+  });
+});
+
+it('finds the keys, the lease, the release and the key that comes again', () => {
+  const lines = withOtherKeys();
+  for (const key of ['order:7', 'order:12', 'order:7', 'order:7']) lines.takes('c1', key).wait(200).releases('c1', key);
+  expect(traitsOf(lines)).toMatchObject({
+    ownTtl: 1_000,
+    jobDuration: 201,
+    service: { busiestKey: 'order:7', locks: { pattern: 'order:*', releases: ['script abc123'] } },
+  });
+});
+
+it('finds a lock whose lease always ends before its release', () => {
+  const lines = new TapLines().takes('c1', 'order:7').wait(1_000).expires('order:7').wait(500).calls('c1', 'script abc123', 'order:7');
+  expect(traitsOf(lines)).toMatchObject({ jobDuration: 1_501, service: { locks: { releases: ['script abc123'] } } });
+});
+
+it('counts the GET before a DEL as the start of the release, and no renewal', () => {
+  const lines = new TapLines().takes('c1', 'a').wait(500).calls('c1', 'PEXPIRE', 'a', { what: 'renewed', ttl: 1_000 });
+  lines.calls('c1', 'GET', 'a').calls('c1', 'DEL', 'a', { what: 'deleted' });
+  expect(traitsOf(lines)).toMatchObject({ renews: true, service: { locks: { releases: ['GET', 'DEL'] } } });
+});
+
+it('finds one holder at a time if a release overtakes an earlier request of another thread', () => {
+  const lines = new TapLines().takes('c1', 'a').wait(100).sends('c1', 'SET NX', 'a').releases('c1', 'a');
+  lines.line({ type: 'change', node: 'redis-1', key: 'a', what: 'created', by: 'c1', request: 2, ttl: 1_000 });
+  expect(traitsOf(lines.wait(100).releases('c1', 'a').takes('c1', 'a').wait(100).releases('c1', 'a'))?.service?.busiestKey).toBe('a');
+});
+
+it('refuses a semaphore', () => {
+  const lines = new TapLines().calls('c1', 'script 444444', 'api', { what: 'created', entry: 'x', scored: true, ttl: 1_000 });
+  const kind = chooseKind(keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events), undefined, {});
+  const traits = traitsOf(lines);
+  expect(kind && traits && whyNoWitness(kind, traits)).toContain('as a semaphore');
+});
+
+it.each([
+  [['order:7'], 'order:*'],
+  [['lock:alice', 'lock:bob'], 'lock:*'],
+  [['bull:orders:7:lock', 'bull:orders:12:lock'], 'bull:orders:*:lock'],
+  [['job-7', 'job-8'], 'job-*'],
+  [['nightly', 'nightly'], 'nightly'],
+  [['a:b', 'a:b:c'], 'a:b*'],
+])('names %j as %s', (keys, pattern) => {
+  expect(patternOf(keys)).toBe(pattern);
+});
+
+it('does not take the version in a prefix for an ID', () => {
+  expect([[':1:order:7'], [':1:order:7', ':1:order:8']].map(patternOf)).toEqual([':1:order:*', ':1:order:*']);
+});
+
+it('finds a second lock that the user may mean, and no brief one', () => {
+  const lines = new TapLines().takes('c1', 'order:7').wait(200).releases('c1', 'order:7').takes('c1', 'mutex').releases('c1', 'mutex');
+  const uses = keyUsesIn(lines.takes('c1', 'stock:1').wait(100).releases('c1', 'stock:1').events);
+  const kind = chooseKind(uses, undefined, {});
+  expect(kind && rivalKindsOf(kind, uses).map(({ pattern }) => pattern)).toEqual(['stock:*']);
+});
+
+it('sees that another copy has released a key', () => {
+  const lines = new TapLines()
+    .takes('c1', 'job:7')
+    .wait(100)
+    .releases('c2', 'job:7')
+    .takes('c1', 'job:7')
+    .wait(100)
+    .releases('c1', 'job:7');
+  expect(keyUsesIn(lines.events).map(isHandedOver)).toEqual([true, false]);
+});

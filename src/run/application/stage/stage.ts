@@ -1,0 +1,19 @@
+/** What the nemesis works with in a run of a service. */
+import type { ContenderControl } from '../../faults/contender-control.ts';
+import type { Detainer } from '../../nemesis/detention.ts';
+import type { Watch } from '../../nemesis/watch.ts';
+
+/** The lock and its contenders, as the nemesis is to see them. */
+export interface Stage {
+  readonly key: string;
+  readonly contenders: ContenderControl;
+  readonly watch: Watch;
+  readonly detainer?: Detainer;
+  /** Call it when the contenders begin. */
+  go(): Promise<void>;
+}
+
+export interface ServiceRun extends Disposable {
+  /** Resolves when every copy is ready. Undefined if the test cannot direct them. */
+  stage(): Promise<Stage | undefined>;
+}

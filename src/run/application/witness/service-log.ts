@@ -1,0 +1,89 @@
+/** Reads the output of a service line by line, with the reader of `check`. */
+import { ADDED } from '../../../logs/formats/log-record.ts';
+import { entryReader } from '../../../logs/reading/entries.ts';
+import { eventIn } from '../../../logs/reading/log-events.ts';
+import { type LogReading, readingsOf } from '../../../logs/reading/log-reading.ts';
+import { LogTimes } from '../../../logs/time/log-times.ts';
+import type { ServiceOptions } from '../../../model/service.ts';
+import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
+
+/** A line about a hold. */
+export interface LockMessage {
+  /**
+   * `releasing` is written before the release, and `released` after it. `finished` may be either. With `holds` a leader says that it still leads,
+   * and with `outside` a follower that it does not.
+   */
+  readonly type: 'enter' | 'releasing' | 'released' | 'finished' | 'holds' | 'outside';
+  readonly key: string;
+  readonly who: string;
+  /** How long before it was read the line was logged. Undefined if it has no time, or only whole seconds. */
+  readonly age: Millis | undefined;
+}
+
+export const isEnd = (type: LockMessage['type']): boolean => type === 'releasing' || type === 'released' || type === 'finished';
+
+/** `wall`: when the line was read. */
+export type MessageReader = (line: string, wall: Millis) => LockMessage | undefined;
+
+/** For a log that does not name its lock. */
+export const UNNAMED_LOCK = 'lock';
+
+const COARSEST_TIME: Nanos = nanos(10);
+/** All time zones differ by a multiple of this, so the age of a line follows without its zone and date. */
+const ZONE_STEP: Millis = 15 * 60_000;
+
+const TYPES: Readonly<Record<string, LockMessage['type']>> = {
+  enter: 'enter',
+  releasing: 'releasing',
+  exit: 'finished',
+  failed: 'finished',
+  left: 'released',
+  holds: 'holds',
+  abandon: 'outside',
+  interrupt: 'outside',
+};
+
+const fileOf = (lines: readonly string[]) => {
+  const bytes = Buffer.from(`${lines.join('\n')}\n`);
+  return {
+    name: 'its output',
+    bytes: bytes.length,
+    async *open() {
+      yield bytes;
+    },
+  };
+};
+
+/** Recognises the format and the wording. Undefined if the lines say nothing about a lock. @throws UsageError for a pattern that cannot be read */
+export const recogniseLog = async (lines: readonly string[], { enter, exit }: ServiceOptions): Promise<LogReading | undefined> => {
+  const [reading] = await readingsOf([fileOf(lines)], { ...(enter && { enter }), ...(exit && { exit }) });
+  return reading?.format === 'records' && reading.roles.length > 0 ? reading : undefined;
+};
+
+const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
+  const difference = wall - loggedAt;
+  return Math.max(0, difference - Math.round(difference / ZONE_STEP) * ZONE_STEP);
+};
+
+/** Each copy needs its own reader. */
+export const messageReader = ({ wording, roles: [roles], precision, epoch }: LogReading): MessageReader => {
+  const times = new LogTimes();
+  const hasTimes = epoch !== undefined && epoch !== 'unknown' && precision <= COARSEST_TIME;
+  let event: ReturnType<typeof eventIn>;
+  const reader = entryReader(fileOf([]), { layout: 'lines', times, wording }, (record) => {
+    event = roles && record[ADDED.broken] === undefined ? eventIn(record, roles) : undefined;
+  });
+  const eventOf = (line: string): typeof event => {
+    const bytes = Buffer.from(line);
+    event = undefined;
+    reader.see(bytes, 0, bytes.length, 'whole');
+    return event;
+  };
+  return (line, wall) => {
+    const { type = '', key = '', who = '', time = '' } = eventOf(line) ?? {};
+    const meaning = type === 'exit' && /releas|unlock/i.test(line) ? 'released' : TYPES[type];
+    if (!meaning) return undefined;
+    const loggedAt = hasTimes ? times.read(time)?.millis : undefined;
+    return { type: meaning, key: key || UNNAMED_LOCK, who, age: loggedAt === undefined ? undefined : ageOf(loggedAt, wall) };
+  };
+};
