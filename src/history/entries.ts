@@ -127,9 +127,13 @@ export class Entries {
     return this.#byKey.touching(key, from, to);
   }
 
+  ofProcess(process: string, from: Nanos, to: Nanos = from): Entry[] {
+    return this.#byOwner.touching(process, from, to);
+  }
+
   /** The entries of the turn's process for its key. */
   ofTurn(turn: Turn, from: Nanos, to: Nanos = from): Entry[] {
-    return this.#byOwner.touching(turn.process, from, to).filter(({ key }) => isKeyOf(turn, key));
+    return this.ofProcess(turn.process, from, to).filter(({ key }) => isKeyOf(turn, key));
   }
 
   /** The entries of a key that this server got from another one, or already had when its watch began. */

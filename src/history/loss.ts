@@ -59,7 +59,7 @@ const outlivedServerClock = (
   { at, how }: Pick<Loss, 'at' | 'how'>,
   { begin, faults, turns, traffic, entries }: RunState,
 ): boolean => {
-  if (how === 'removed' || lockNameOf(hold.key)?.form !== 'lease-row') return false;
+  if (how === 'removed' || lockNameOf(turns.of(hold).key)?.form !== 'lease-row') return false;
   const { process, from, exited } = turns.of(hold);
   if (!faults.disturbing(process, 'servers', from, at).some(({ kind }) => effectsOf(kind).movesNodeClock)) return false;
   const until = exited?.at ?? entries.end;

@@ -13,6 +13,7 @@ import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
 import { rewrittenLeaseEndOf } from './held-key.ts';
 import { type Hold, type HoldChange, Holds } from './holds.ts';
+import { inferTurns } from './inferred/infer-turns.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
@@ -94,6 +95,13 @@ export class RunState {
     if (this.begin.application) this.#followAnswers(event, change?.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;
+  }
+
+  /** Call it after the last line. */
+  finish(at: Nanos): void {
+    const { foundLock, contenders } = this.begin;
+    this.entries.finish(at);
+    if (foundLock) inferTurns(foundLock, contenders, this);
   }
 
   #followRenewal({ key, by, request, at }: EventOf<'change'>): void {

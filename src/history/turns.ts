@@ -1,4 +1,5 @@
 /** Who asked for the lock, and who was inside. In one turn an asker asks, may hold the lock, and releases it. */
+
 import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
 import type { EventOf, HistoryEvent, Outcome } from '../model/event.ts';
 import { namingsIn } from '../model/job-lock.ts';
@@ -7,13 +8,20 @@ import type { Nanos } from '../model/time.ts';
 import type { Hold } from './grant.ts';
 import { SpanIndex } from './span-index.ts';
 import { type Moment, NEVER, type TimeSpan } from './time-span.ts';
+import type { Exchange } from './traffic.ts';
 
 export interface Turn {
   readonly asker: string;
   /** The asker's contender, whose connections it uses. */
   readonly process: string;
   readonly key: string;
-  /** Absent for a self-driven program, which reports only its holds. */
+  /** Its program has reported only the hold, and inferred/ has supplied the rest. `key` is then the key on the servers. */
+  readonly isInferred?: true;
+  /** Of an inferred turn: from when its copy may have been busy under the lock. */
+  readonly grantedAt?: Nanos;
+  /** Of an inferred turn: the request with which it released the lock, or tried to. */
+  readonly release?: Exchange;
+  /** Absent for a hold whose attempt was neither reported nor inferred. */
   readonly asked?: Moment;
   /** Its grant cannot be older: the time of its request, or else of its process's previous hold of the key. */
   readonly earliestGrant: Nanos;
@@ -23,7 +31,9 @@ export interface Turn {
   /** When the test kept the holder inside, at its exit gate. */
   detained?: TimeSpan;
   /** The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its line was read late. */
-  exited?: Moment & { readonly how: 'done' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined };
+  exited?: (Moment & { readonly how: 'done' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined }) | undefined;
+  /** When a witness last confirmed that the holder was inside. */
+  confirmedAt?: Nanos;
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
   wasRefusedExtension?: true;
   /** When its lease was last seen or reported to be extended. */
@@ -34,7 +44,7 @@ export interface Turn {
   gaveUpRelease?: true;
   /** The last report of its program after the release had returned. */
   lateReport?: Moment & Pick<EventOf<'late-report'>, 'said'>;
-  died?: Moment;
+  died?: Moment | undefined;
   readonly from: Nanos;
   /** When it was refused, finished its release, or died. */
   to: Nanos;
@@ -44,9 +54,9 @@ export type HeldTurn = Turn & { readonly entered: Moment };
 
 export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefined;
 
-/** A self-driven program has its own word for a key. */
-export const isKeyOf = ({ key: word, asker, asked }: Turn, key: string): boolean =>
-  word === key || (!asked && namingsIn([key], { writer: asker, key: word }).length > 0);
+/** A self-driven program has its own word for a key. Older histories do not say which key that is. */
+export const isKeyOf = ({ key: word, asker, asked, isInferred }: Turn, key: string): boolean =>
+  word === key || (!asked && !isInferred && namingsIn([key], { writer: asker, key: word }).length > 0);
 
 interface AskerLine {
   readonly writer: string;
@@ -56,19 +66,20 @@ interface AskerLine {
 
 export class Turns {
   /** In the order of their first lines. */
-  readonly all: Turn[] = [];
+  all: Turn[] = [];
+  readonly deaths: (Moment & { readonly contender: string })[] = [];
   /** Some holder has tried to extend its lease. */
   hasExtensions = false;
   /** By asker, then by key. */
   readonly #open = new Map<string, Map<string, Turn>>();
-  readonly #byProcess = new SpanIndex<Turn>();
+  #byProcess = new SpanIndex<Turn>();
   readonly #byEnterLine = new Map<number, HeldTurn>();
   /** By process and key. Only for self-driven programs. */
   readonly #enteredAt = new Map<string, Nanos>();
 
   /** The turns with a hold, in the order of their entries. */
   get held(): HeldTurn[] {
-    return [...this.#byEnterLine.values()];
+    return [...new Set(this.#byEnterLine.values())];
   }
 
   of({ enterLine }: Hold): HeldTurn {
@@ -77,7 +88,19 @@ export class Turns {
 
   /** The turns of this process for this key on the servers, in a window of time. */
   ofOwner({ owner = '', key }: { readonly owner: string | undefined; readonly key: string }, from: Nanos, to: Nanos = from): Turn[] {
-    return this.#byProcess.touching(owner, from, to).filter((turn) => isKeyOf(turn, key));
+    return this.ofProcess(owner, from, to).filter((turn) => isKeyOf(turn, key));
+  }
+
+  ofProcess(process: string, from: Nanos, to: Nanos): Turn[] {
+    return this.#byProcess.touching(process, from, to);
+  }
+
+  /** `ofHold`: for each present turn, the one that takes its place. Several holds may share one. */
+  replace(turns: readonly Turn[], ofHold: ReadonlyMap<HeldTurn, HeldTurn>): void {
+    this.all = turns.toSorted((one, other) => one.from - other.from);
+    this.#byProcess = new SpanIndex();
+    for (const turn of this.all) this.#byProcess.add(turn.process, turn);
+    for (const [hold, turn] of ofHold) this.#byEnterLine.set(hold.entered.line, turn);
   }
 
   /** The turns that have not ended yet. */
@@ -122,6 +145,7 @@ export class Turns {
     else if (type === 'ok' || type === 'fail' || type === 'info') this.#answered(event);
     else if (type === 'enter') this.#entered(event, line);
     else if (type === 'exit') this.#exited(event, line);
+    else if (type === 'inside') Object.assign(this.#turnOf(event) ?? {}, { confirmedAt: event.at });
     else if (type === 'late-report') this.#reportedLate(event, line);
     else if (type === 'gate') this.#cameToGate(event);
     else if (type === 'kill' || type === 'death') this.#died(event, line);
@@ -173,6 +197,7 @@ export class Turns {
   }
 
   #died({ contender, at }: EventOf<'kill' | 'death'>, line: number): void {
+    this.deaths.push({ contender, at, line });
     for (const turn of this.open.filter(({ process, asker }) => process === contender || asker === contender)) {
       turn.died = { at, line };
       if (turn.entered) turn.exited ??= { at, line, how: 'died' };

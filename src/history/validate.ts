@@ -5,6 +5,7 @@ import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
 import { type Body, type HistoryEvent, MILESTONES } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
+import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
@@ -76,8 +77,15 @@ const begin = z.object({
   lockPer: z.enum(['key', 'job']).optional(),
   witness: z.enum(WITNESSES).optional(),
   application: z
-    .object({ interval: z.number().nonnegative(), leads: z.literal(true).optional(), unkept: z.literal(true).optional() })
+    .object({
+      interval: z.number().nonnegative(),
+      backOff: z.number().nonnegative().optional(),
+      isLeaseSeen: z.literal(true).optional(),
+      leads: z.literal(true).optional(),
+      unkept: z.literal(true).optional(),
+    })
     .optional(),
+  foundLock: foundLockSchema.optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),

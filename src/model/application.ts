@@ -23,6 +23,10 @@ export const SHORTEST_LEASE: Millis = 1_000;
 export interface ApplicationTraits {
   /** The longest time for which the work rested between two holds. A free lock is taken within about this time. */
   readonly interval: Millis;
+  /** How long a refused copy may sleep before it asks again, if that is longer than `interval`. */
+  readonly backOff?: Millis;
+  /** Its lease is the time to live of its key, and so includes no wait for a rival. */
+  readonly isLeaseSeen?: true;
   /** How soon another copy took over from a killed holder. `null`: none did within the limit. Absent if it was not measured. */
   readonly takeover?: Millis | null;
   /** Both copies got work, without a fault. */
@@ -52,7 +56,7 @@ export interface Application extends ApplicationTraits {
   readonly period: Millis | undefined;
 }
 
-type Pace = Pick<Application, 'lease' | 'interval'>;
+type Pace = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
 
 /** Where no lease was measured, a holder is watched for this long. */
 const LEAST_PATIENCE: Millis = 8_000;
@@ -60,15 +64,15 @@ const LEAST_PATIENCE: Millis = 8_000;
 const LATE_TAKEOVER: Millis = 2_000;
 
 /** If the lock of a holder can end at all, another copy has it within this time. A renewed lease may have been measured with two thirds left. */
-export const patienceOf = ({ lease, interval }: Pace): Millis =>
-  Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + interval);
+export const patienceOf = ({ lease, interval, backOff = interval }: Pace): Millis =>
+  Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + backOff);
 
 /** Long work outlasts a second lease too, unless that is long. The first duplicate of a job may go to the busy copy, and wait there. */
 export const longWorkOf = (pace: Pace): Millis => patienceOf(pace) + Math.round(Math.min(0.75 * (pace.lease ?? 0), LEAST_PATIENCE));
 
 /** A measured lease includes the wait for the rival's next attempt. The real lease lasts at least this long. */
-export const certainLeaseOf = ({ lease, interval }: Pace): Millis =>
-  lease === undefined ? SHORTEST_LEASE : Math.round(Math.max(lease / 2, 0.9 * lease - interval));
+export const certainLeaseOf = ({ lease, interval, backOff = interval, isLeaseSeen }: Pace): Millis =>
+  lease === undefined ? SHORTEST_LEASE : Math.round(Math.max(lease / 2, 0.9 * lease - (isLeaseSeen ? 0 : backOff)));
 
 /** The lock belongs to its holder's connection. */
 export const endsWithHolder = ({ lease, takeover }: Pick<Application, 'lease' | 'takeover'>): boolean =>

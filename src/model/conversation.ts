@@ -47,7 +47,7 @@ export interface RequestLine extends OnConnection {
   readonly replicas?: number;
   /** It lets the `deferred` requests of its connection take effect. */
   readonly commits?: true;
-  /** It releases a lock that belongs to its connection: `pg_advisory_unlock`. */
+  /** It is a release that may be refused: `pg_advisory_unlock`, or a script that only compares and deletes. */
   readonly unlocks?: true;
   /** It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client tracking. */
   readonly listens?: true;

@@ -2,6 +2,7 @@
 
 import { type Application, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
+import type { FoundLock } from './found-lock.ts';
 import type { JobLock } from './job-lock.ts';
 import { lockNameOf } from './postgres-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
@@ -100,6 +101,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly jobDuration?: Millis;
   /** The keys of such a program's locks. `null`: they have a lease, but are not named after its jobs. Absent where they are not looked for. */
   readonly jobLock?: JobLock | null;
+  /** The lock behind the holds of a self-driven program. Absent if the preflight has not found it. */
+  readonly foundLock?: FoundLock;
   /** Its servers hand out the jobs, so every copy that takes a job has competed for all of them. */
   readonly isQueue?: true;
   /** Set for a self-driven program whose log or requests show its holds. */

@@ -1,8 +1,10 @@
 /** The lines of a history, as written and as read. Field order on disk is that of `docs/history-format.md`. */
 
+import type { ApplicationTraits } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
 import type { Expectation, Reference } from './expectation.ts';
+import type { FoundLock } from './found-lock.ts';
 import type { Asked } from './question.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
@@ -71,10 +73,15 @@ export interface Begin {
   /** Such a program is a service, and this shows its holds. The times of their lines then decide whether two overlap. */
   readonly witness?: Witness;
   /**
-   * The service is judged by its work alone, and `session` is its measured lease. `interval`: a free lock was taken within this time.
+   * The service is judged by its work alone, and `session` is its measured lease.
    * `leads`: its holder is a leader, and leaves only if it loses its lock. `unkept`: the story keeps no holder inside, as in a hunt.
    */
-  readonly application?: { readonly interval: Millis; readonly leads?: true; readonly unkept?: true };
+  readonly application?: Pick<ApplicationTraits, 'interval' | 'backOff' | 'isLeaseSeen'> & {
+    readonly leads?: true;
+    readonly unkept?: true;
+  };
+  /** The lock behind its holds. The judge then infers its attempts and releases from its requests. */
+  readonly foundLock?: FoundLock;
   /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
   readonly unwatched?: true;
   /** The history has a `gap` for every pause of a holder, including pauses of its program. Absent if it has only those of contenders. */

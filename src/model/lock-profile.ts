@@ -2,7 +2,9 @@
  * What a custom lock is known to do, and how the test can steer it. The preflight stores what it saw as traits. This is the one place that draws
  * conclusions from them, so it does not matter to a story whether a server showed a fact or an experiment measured it.
  */
+
 import { type CustomLock, fixedLease, hasLease, isOnRecord, type LockTraits } from './custom-lock.ts';
+import { hasPhases } from './found-lock.ts';
 import { type Witness, witnessOf } from './service.ts';
 import type { Millis } from './time.ts';
 import { ARRANGEMENTS, can } from './topology.ts';
@@ -21,6 +23,10 @@ export const steeringOf = (traits: LockTraits | undefined): Steering => {
   if (traits.service?.busiestKey !== undefined) return 'gates';
   return traits.service?.callsWork ? 'work-address' : 'none';
 };
+
+/** Whether the test can bring a contender to acquire, wait, hold or release. */
+export const canChoosePhase = (traits: LockTraits | undefined): boolean =>
+  steeringOf(traits) === 'orders' || (steeringOf(traits) === 'work-address' && hasPhases(traits?.foundLock));
 
 /** `on-demand`: the test extends the lease. */
 export type Renewal = 'by-itself' | 'on-demand' | 'none';

@@ -46,3 +46,5 @@ export const renewalInterval = (lease: number): number => lease / 3;
 export const leastRemaining = (lease: number): number => lease / 2;
 /** A lease that lasted this long has run its course: its start is known only roughly, and some locks allow for drift. */
 export const nearlyAll = (lease: number): number => 0.9 * lease;
+/** A leader may finish its present work after a refused renewal. */
+export const timeToStepDown = (lease: Nanos): Nanos => Math.max(lease, BACKOFF);

@@ -91,9 +91,9 @@ export interface Trial {
   readonly next?: RequestFault;
 }
 
-/** The requests that trials aim at, apart from heartbeats. Any request of an application, or of a new process, may matter to its lock. */
+/** The requests that trials aim at, apart from heartbeats. Any request of a new process may matter to its lock, and so may any of an application whose phases are not known. */
 export const sweptTopics = ({ witness }: { readonly witness?: Witness } = {}, phase?: LockPhase): TrapSpec['topics'] =>
-  witness === 'work' || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
+  (witness === 'work' && phase === 'working') || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
 
 export const victimOf = ({ victim = VICTIM }: Trial): string => victim;
 

@@ -8,7 +8,7 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import type { Nanos } from '../../model/time.ts';
 import { renewalInterval } from '../../model/tolerances.ts';
-import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
+import { hasWatchedLease, holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
 
@@ -16,9 +16,11 @@ import type { Facts } from './facts.ts';
 export const precautionBehind = (finding: DiagnosedOverlap, facts: Facts): PrecautionName | undefined => {
   const { cause, overlap } = finding;
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
-  const isLateEntry = (hold: Hold): boolean => ((facts.run.begin.witness && leaseOf(hold, facts.run)?.end) ?? NEVER) <= hold.enterAt;
+  const { application, witness } = facts.run.begin;
+  const isLateEntry = (hold: Hold): boolean =>
+    (application ? hasWatchedLease(hold, facts.run) : witness !== undefined) && (leaseOf(hold, facts.run)?.end ?? NEVER) <= hold.enterAt;
   if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) return 'no-validity-check';
-  if (facts.run.begin.application) return finding.class === 'overrun' ? ofApplication(finding, facts) : undefined;
+  if (application) return finding.class === 'overrun' ? ofApplication(finding, facts) : undefined;
   if (cause.kind === 'self-driven' && finding.class === 'overrun') return afterLapse(finding, overlap.later.enterAt, facts);
   if (cause.kind !== 'overrun') return undefined;
   const { hold, grant } = cause.earlier;

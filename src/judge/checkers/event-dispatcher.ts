@@ -53,7 +53,7 @@ export class EventDispatcher {
 
   /** Call it after the last line: it closes open holds, operations and waits. */
   end(line: number): void {
-    this.#run.entries.finish(this.lastAt);
+    this.#run.finish(this.lastAt);
     const { holds, operations } = this.#run.holds.unfinished();
     for (const hold of holds) this.#call('closed', hold, line);
     for (const operation of operations) this.#call('unanswered', operation, line);

@@ -37,9 +37,9 @@ export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: R
 };
 
 /** How long the holder was certainly at work after this moment, without a report of a lost lock. */
-export const workedOnAfter = ({ process, exited }: Turn, moment: Nanos, { entries, pauses }: RunState): Nanos => {
-  if (exited?.how === 'left') return 0;
-  const end = Math.min(exited?.since ?? exited?.at ?? NEVER, entries.end);
+export const workedOnAfter = ({ process, exited, confirmedAt = 0 }: Turn, moment: Nanos, { entries, pauses }: RunState): Nanos => {
+  if (exited?.how === 'left' && confirmedAt <= moment) return 0;
+  const end = Math.min(exited?.how === 'left' ? confirmedAt : (exited?.since ?? exited?.at ?? NEVER), entries.end);
   return end - moment - pauses.withTap(process, moment, end);
 };
 

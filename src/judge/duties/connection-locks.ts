@@ -16,7 +16,7 @@ const STATEMENTS_SHOWN = 3;
 const keptAfter = (turn: Turn, entry: Entry, run: RunState): Accusation | undefined => {
   const { asker, process, key, exited } = turn;
   const grant = entry.created.exchange;
-  if (!grant || !turn.asked || exited?.how !== 'done' || turn.gaveUpRelease || turn.died) return undefined;
+  if (!grant || !(turn.asked || turn.release) || exited?.how !== 'done' || turn.gaveUpRelease || turn.died) return undefined;
   const closed = run.traffic
     .connectionsOf(process, grant.at, NEVER)
     .find(({ connection, state }) => connection === grant.connection && state === 'closed');
@@ -48,7 +48,7 @@ const keptAfter = (turn: Turn, entry: Entry, run: RunState): Accusation | undefi
   const rivalAsked = run.turns.all.some(
     (other) => other.process !== process && other.key === key && other.to > turn.to && other.from < until - BUSY_DELAY,
   );
-  if (!rivalAsked) return undefined;
+  if (!rivalAsked || (turn.isInferred && !turn.release)) return undefined;
   return {
     name: 'residue:kept-by-connection',
     contenders: [asker],

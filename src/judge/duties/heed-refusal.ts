@@ -5,11 +5,12 @@ import { renewalsOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
-import type { Turn } from '../../history/turns.ts';
+import { type Turn, wasHeld } from '../../history/turns.ts';
+import { namesKey } from '../../model/conversation.ts';
 import { grouped } from '../../model/grouped.ts';
-import { plural } from '../../model/phrases.ts';
+import { plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
-import { REACTION_TIME, ROUND_TRIP } from '../../model/tolerances.ts';
+import { ASSUMED_LEASE, REACTION_TIME, ROUND_TRIP, timeToStepDown } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
@@ -32,7 +33,7 @@ const silentRetake = ({ turn, change }: WatchedLoss, run: RunState): Accusation 
     return isLater && !created.resumes && hasQuorum && workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction;
   });
   // Another asker of the process may have taken the free lock.
-  const mayHaveAsked = (other: Turn): boolean => other !== turn && (other.asker !== asker || !other.asked);
+  const mayHaveAsked = (other: Turn): boolean => other !== turn && (other.asker !== asker || !other.asked || other.isInferred === true);
   if (!retaken || run.turns.ofOwner(retaken, retaken.from - ROUND_TRIP, retaken.from + REACTION_TIME).some(mayHaveAsked)) return undefined;
   return {
     name: 'continuity:silent-retake',
@@ -56,13 +57,18 @@ const twoRounds = (exchanges: readonly Exchange[], { turn }: WatchedLoss, run: R
 type IsRenewal = (exchange: Exchange) => boolean;
 
 /** A renewal is known by its effect. If none has succeeded in the run, it is the request that sets an expiry, and does not acquire. */
-const renewalTest = ({ entries }: RunState): IsRenewal => {
+const renewalTest = ({ entries, begin }: RunState): IsRenewal => {
   const shapesOf = (changes: readonly (Change | undefined)[]) => new Set(changes.flatMap((change) => change?.exchange?.shape ?? []));
   const renewals = shapesOf(entries.all.flatMap(renewalsOf));
+  // Another thread of an application may be asking, with a script that also sets an expiry.
+  for (const shape of begin.foundLock?.acquires ?? []) renewals.delete(shape);
   if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
   const others = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
   return ({ shape, setsExpiry, reply }) => setsExpiry === true && !others.has(shape) && reply?.refused === true;
 };
+
+const isLeader = ({ begin, contract }: RunState): boolean =>
+  begin.foundLock?.tenure === 'term' && (begin.application?.leads ?? contract.leader) === true;
 
 const ignoredRefusal = (loss: WatchedLoss, isRenewal: IsRenewal, run: RunState): Accusation | undefined => {
   const { turn, change } = loss;
@@ -73,9 +79,10 @@ const ignoredRefusal = (loss: WatchedLoss, isRenewal: IsRenewal, run: RunState):
   if (run.turns.ofOwner({ owner: process, key }, change.at, end).length > 1 || !turn.asked) return undefined;
   const own = run.entries.ofTurn(turn, change.at, end);
   if (storesOf(own.filter(({ to }) => to > change.at + ROUND_TRIP)).size >= quorum) return undefined;
+  const hasOneLock = !turn.isInferred || run.turns.ofProcess(process, change.at, end).filter(wasHeld).length === 1;
   const answered = run.traffic
     .lockRequestsOf(process, change.at, end)
-    .filter((exchange) => exchange.reply && !exchange.reply.error && isRenewal(exchange));
+    .filter((exchange) => exchange.reply && !exchange.reply.error && isRenewal(exchange) && (hasOneLock || namesKey(exchange, key)));
   const roundsOf = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
       .flatMap((ofNode) => [twoRounds(ofNode, loss, run) ?? []])
@@ -93,6 +100,15 @@ const ignoredRefusal = (loss: WatchedLoss, isRenewal: IsRenewal, run: RunState):
       ...accusation(renewals[0], 'on a minority'),
       name: 'continuity:minority-renewal',
       text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
+    };
+  // A job ends by itself, but a leader that outlasts a refusal leads for good.
+  const [refusal] = answered;
+  const ledOn = refusal?.reply && quorum === 1 && isLeader(run) ? workedOnAfter(turn, refusal.reply.at, run) : 0;
+  if (!refusals[0] && refusal?.changes.length === 0 && ledOn > timeToStepDown(run.lock.session ?? ASSUMED_LEASE))
+    return {
+      ...accusation([refusal], 'nothing was renewed'),
+      name: 'continuity:ignored-refusal',
+      text: `${asker} had lost its key. Its renewal was refused, and it stayed the leader for ${span(0, ledOn)} more.`,
     };
   if (!refusals[0] || refusals.length <= (quorum === 1 ? 0 : stores.length - quorum)) return undefined;
   return {

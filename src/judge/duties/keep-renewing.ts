@@ -29,7 +29,7 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
   const { process, entered, exited } = turn;
   if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) return undefined;
   const isAlone = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
-  if (!turn.asked || !isAlone || run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0) return undefined;
+  if (!turn.asked || turn.isInferred || !isAlone || run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0) return undefined;
   const since = entry.ended.earliestAt;
   return run.traffic.lockRequestsOf(process, since, exited.at).find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
 };

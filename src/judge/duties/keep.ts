@@ -35,11 +35,12 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   if (change.what !== 'deleted' || change.by !== process || change.earliestAt < entered.at || exited?.how === 'left') return undefined;
   // A lock may give its key up when it cannot renew it, if it tells its holder at once.
   // Without a fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder got no signal.
-  const isUnprovoked = turn.asked && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
+  const isReported = turn.asked && !turn.isInferred;
+  const isUnprovoked = isReported && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
   const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
   const reaction = isMisled ? OUTPUT_DELAY : RECORDING_LAG + (isUnprovoked && exited?.how === 'done' ? 0 : REACTION_TIME);
   const isSilent = workedOnAfter(turn, change.at, run) > reaction && !turn.wasRefusedExtension;
-  if (!isSilent && !(turn.asked && metMinorityFault(loss, run))) return undefined;
+  if (!isSilent && !(isReported && metMinorityFault(loss, run))) return undefined;
   return {
     name: 'continuity:early-release',
     contenders: [asker],

@@ -5,7 +5,7 @@ import { endedWithoutRequest, lastWrite, renewalsOf, storesOf } from '../../hist
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import type { HeldTurn, Turn } from '../../history/turns.ts';
+import { type HeldTurn, type Turn, wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
@@ -18,10 +18,6 @@ import { patienceOf, type Stall } from './stalls.ts';
 /** The turns of the entry's owner that were under way when it was created. */
 const makersOf = (entry: Entry, run: RunState): Turn[] => run.turns.ofOwner(entry, entry.created.earliestAt);
 
-/** The last turn of the entry's owner before this time. */
-const lastTurn = (entry: Entry, before: Nanos, run: RunState): Turn | undefined =>
-  run.turns.ofOwner(entry, entry.created.earliestAt, before).at(-1);
-
 /** How the turn ended: its last request, and its exit or death. */
 const endOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
   if (!turn) return [];
@@ -32,11 +28,13 @@ const endOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation
 };
 
 const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
+  // An application goes on asking, and its own key refuses it.
+  const mayUseEntry = (turn: Turn): boolean => !turn.isInferred || wasHeld(turn) || turn.from <= entry.from;
   const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
     const idleSince = (exchange?.at ?? 0) - nanos(ttl ?? Number.POSITIVE_INFINITY);
-    return exchange && idleSince > entry.from && run.turns.ofOwner(entry, idleSince, exchange.at + RECORDING_LAG).length === 0;
+    return exchange && idleSince > entry.from && !run.turns.ofOwner(entry, idleSince, exchange.at + RECORDING_LAG).some(mayUseEntry);
   });
-  const turn = renewal && lastTurn(entry, renewal.at, run);
+  const turn = renewal && run.turns.ofOwner(entry, entry.created.earliestAt, renewal.at).findLast(mayUseEntry);
   // A self-driven program does not report an attempt, so it may still be about to enter.
   if (!renewal || !turn || renewal.at + RECORDING_LAG > run.entries.end) return undefined;
   const [maker] = makersOf(entry, run);
@@ -123,6 +121,8 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, run: 
   const own = run.entries.ofTurn(turn, exited.at).filter(({ from }) => from < entered.at + RECORDING_LAG);
   const [entry] = own;
   if (!entry || storesOf(own).size < run.servers.grantsNeeded || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
+  // An application may keep its lock on purpose, or be busy under it until its lease ends.
+  if (turn.release || (run.begin.foundLock?.tenure ?? 'work') !== 'work') return undefined;
   const write = lastWrite(entry, exited.at);
   const timeLeft = entry.to - exited.at;
   // A lock may skip its release when its lease is nearly over by its own clock.
@@ -200,8 +200,30 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   };
 };
 
+/** An application sent its release twice, and each time the server refused it and kept the key. A program shows this in the probe `release`. */
+const refusedReleases = (run: RunState): Accusation | undefined => {
+  const [first, second] = run.turns.held.flatMap((turn) => {
+    const { release, entered } = turn;
+    if (!release?.unlocks || !release.reply?.refused) return [];
+    const isKept = ({ node, created, to }: Entry): boolean =>
+      node === release.node && created.earliestAt >= turn.from && created.earliestAt <= entered.at && to > turn.to + CLEANUP_TIME;
+    const entry = run.entries.ofTurn(turn, release.at).find(isKept);
+    return entry && run.faults.all.every(({ injectAt }) => injectAt > turn.to) ? [{ turn, release, entry }] : [];
+  });
+  if (!first || !second) return undefined;
+  const { turn, release, entry } = first;
+  return {
+    name: 'residue:still-held',
+    contenders: [turn.asker],
+    key: turn.key,
+    text: `The server refused the release of ${turn.asker}, although the key was its own. The key stayed for ${span(release.at, entry.to)} more. That happened twice, without a fault.`,
+    proof: [changeLine(entry.created), ...endLine(turn), ...[first, second].map((one) => exchangeLine(one.release, 'and the key stays'))],
+  };
+};
+
 export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
   for (const entry of run.entries.all) yield stillRenewed(entry, run) ?? failedAttempt(entry, run);
+  yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blocking(stall, run);
   const releases = run.entries.all.filter(({ ended, owner }) => ended?.what === 'deleted' && ended.by === owner);

@@ -19,7 +19,9 @@ const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]] }[] = [];
   for (const turn of turns) {
     const [last, to] = [waits.at(-1), Math.min(turn.entered?.at ?? turn.to, end)];
-    if (!last || last.turns.at(-1)?.entered || turn.from - last.to > BUSY_DELAY) waits.push({ from: turn.from, to, turns: [turn] });
+    // An application asks at its own pace.
+    if (!last || last.turns.at(-1)?.entered || (turn.from - last.to > BUSY_DELAY && !turn.isInferred))
+      waits.push({ from: turn.from, to, turns: [turn] });
     else {
       last.turns.push(turn);
       last.to = to;
@@ -55,8 +57,12 @@ export const stallsIn = (run: RunState): Stall[] => {
     from: injectAt,
     to: effectsOf(kind).killsContender ? injectAt : healedAt,
   }));
+  // An application may be busy under its lock before and after the work that the test sees.
+  const tenures = run.turns.all.flatMap(({ isInferred, entered, grantedAt: from = entered?.at, to }) =>
+    isInferred && from !== undefined ? [{ from, to }] : [],
+  );
   const busy = new SpanIndex<TimeSpan>();
-  for (const span of [...fullTimes(run), ...faults]) busy.add('', span);
+  for (const span of [...fullTimes(run), ...tenures, ...faults]) busy.add('', span);
   const askers = grouped(
     run.turns.all.filter(({ asked, key }) => asked && isWatched(key, run)),
     ({ asker }) => asker,

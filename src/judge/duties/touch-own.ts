@@ -50,7 +50,8 @@ const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): 
 const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
-  const isAcquiring = run.lock.evidence === 'self-driven' || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
+  const hasUnknownPurpose = run.lock.evidence === 'self-driven' && !turns.some(({ asked }) => asked);
+  const isAcquiring = hasUnknownPurpose || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
   const write = lastWrite(entry, change.at);
   // A table may also be cleared of old rows in the background.
   if (!isAcquiring) return isRecord(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG;

@@ -140,7 +140,8 @@ const lostWakeUp = (stall: Stall, opening: Opening, bound: Nanos, run: RunState)
   const asleepSince = Math.max(from, connectedAt ?? from);
   const sent = run.traffic.lockRequestsOf(process, asleepSince, to - RECORDING_LAG);
   const isAsleep = (turn.entered?.at ?? turn.to) >= to && sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
-  if (!isAsleep || to - asleepSince < bound || mayBeQueued(stall, opening, sent, run)) return undefined;
+  // An application may have given up, unless it is still in the queue.
+  if (!isAsleep || (turn.isInferred && !place) || to - asleepSince < bound || mayBeQueued(stall, opening, sent, run)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, run);
   const before = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
   // The lock may have become free while a fault was still on.

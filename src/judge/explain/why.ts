@@ -52,7 +52,7 @@ const describeSkew = (
 export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, narrator: Narrator): Explanation => {
   const { checks, unexpected } = judged;
   const breaches = breachesOf(checks);
-  const behind = breachBehind(overlap, breaches);
+  const behind = breachBehind(overlap, breaches, narrator.facts.run.turns);
   const byBreach = behind && describeBreachedOverlap(overlap, behind, narrator);
   const account = judged.causeUnknown
     ? describeUnexplainedOverlap(overlap, narrator)

@@ -15,11 +15,13 @@ const ONLY_KEY =
   'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it request $WORK_URL/KEY, or name its log messages with --enter and --exit.';
 const ONLY_BEHAVIOUR =
   'Only the behaviour was judged, not the statements: no advisory lock and no single row showed the holder. Outside a transaction, FOR UPDATE and pg_advisory_xact_lock hold nothing.';
+const ONLY_WORK = 'The test did not find the lock on the servers. It judged the work, and not the releases and renewals.';
 
 /** Empty unless the test could not see the work of these runs, or their lock. */
 export const witnessInWords = (runs: readonly RunResult[]): string[] => [
   ...(runs.some(({ witness }) => witness === 'requests') ? [ONLY_KEY] : []),
-  ...(runs.some(({ lockNotFound }) => lockNotFound) ? [ONLY_BEHAVIOUR] : []),
+  ...(runs.some(({ lockNotFound, witness }) => lockNotFound && !witness) ? [ONLY_BEHAVIOUR] : []),
+  ...(runs.some(({ lockNotFound, witness }) => lockNotFound && witness) ? [ONLY_WORK] : []),
 ];
 
 const TITLES_SHOWN = 10;

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { hidesHolds, isBlindness } from '../../model/conversation.ts';
 import { BlindTapError, BypassError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { patternOf } from '../../model/job-lock.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
@@ -34,6 +33,7 @@ import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
+import { tappedKeysOf } from './tapped-keys.ts';
 import { watchWallClock } from './wall-clock.ts';
 import { watchHarness } from './watch-harness.ts';
 
@@ -230,14 +230,6 @@ export class Conductor implements Disposable {
     processOptions: Pick<TestbedOptions, 'clockSteps' | 'mayEnd'>,
   ): Promise<Testbed> {
     const { plan, folder, deployment, environment, origin, signal } = this.#options;
-    const { jobLock, service, otherKeys = [] } = plan.lock.customLock?.traits ?? {};
-    const pattern = jobLock ? patternOf(jobLock) : service?.locks?.pattern;
-    // The busiest key is known to be a lock before its first acquire.
-    const patterns = pattern === undefined ? [] : [pattern, ...(service?.busiestKey === undefined ? [] : [service.busiestKey])];
-    // A key may have the number or the time of its period.
-    const ofPeriods = plan.lock.customLock?.traits.contract?.oncePer
-      ? this.#keys.filter((key) => /\d/.test(key)).map((key) => key.replaceAll(/\d+/g, '*'))
-      : [];
     return Testbed.open({
       ...processOptions,
       runtime,
@@ -245,12 +237,7 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: {
-          exact: [...this.#keys, ...otherKeys],
-          name: this.#lockName,
-          patterns: [...patterns, ...ofPeriods],
-          acquires: service?.locks?.acquires,
-        },
+        keys: tappedKeysOf(plan.lock.customLock, this.#keys, this.#lockName),
         onFailure: (error) => this.#failure.abort(error),
       },
       program: plan.lock.customLock && { ...plan.lock.customLock, environment, lockName: this.#lockName },

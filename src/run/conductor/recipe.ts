@@ -9,6 +9,7 @@ import { UsageError, unreadable } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
+import { foundLockSchema } from '../../model/found-lock-schema.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
@@ -44,6 +45,8 @@ const service = z.object({
   application: z
     .object({
       interval: z.number(),
+      backOff: z.number().optional(),
+      isLeaseSeen: flag,
       takeover: z.number().nullish(),
       takesTurns: flag,
       runsOnce: flag,
@@ -96,6 +99,7 @@ const manners = z.object({
       suffix: z.string(),
     })
     .nullish(),
+  foundLock: foundLockSchema.optional(),
   isQueue: z.literal(true).optional(),
   service: service.optional(),
 });

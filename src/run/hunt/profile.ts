@@ -4,7 +4,7 @@ import type { Contract } from '../../model/contract.ts';
 import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { steeringOf } from '../../model/lock-profile.ts';
+import { canChoosePhase, steeringOf } from '../../model/lock-profile.ts';
 import type { Millis } from '../../model/time.ts';
 import { ARRANGEMENTS, can, type TopologyKind } from '../../model/topology.ts';
 
@@ -41,7 +41,9 @@ export interface HuntProfile {
   readonly cancels?: boolean;
   /** How long a piece of work takes, if the program decides itself when to take the lock. */
   readonly ownWork: Millis | undefined;
-  /** It calls the work address, and no server shows which of its requests belong to its lock. */
+  /** A trial can choose whether its victim acquires, waits, holds or releases. */
+  readonly hasPhases: boolean;
+  /** It calls the work address. */
   readonly isApplication?: boolean;
 }
 
@@ -82,6 +84,7 @@ export const profileOf = (lock: LockDefinition, requested: Millis | undefined): 
     hasSiblings: traits?.askers !== undefined,
     cancels: traits?.cancels === true,
     ownWork: traits?.jobDuration,
+    hasPhases: canChoosePhase(traits),
     isApplication: steeringOf(traits) === 'work-address',
   };
 };

@@ -156,6 +156,17 @@ export class PreflightBed implements AsyncDisposable {
     return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
   }
 
+  /** Lets the tap watch these locks too, on servers that do not report every key. */
+  async watchKeys(keys: readonly string[]): Promise<void> {
+    await this.#testbed?.tap.watchKeys(keys);
+  }
+
+  /** Resolves when the record has every change so far. */
+  async catchUp(): Promise<void> {
+    await this.#testbed?.tap.catchUp();
+    this.#history.watch.look();
+  }
+
   /** The keys and commands that were refused to a confined lock. */
   async refusedAccess(): Promise<readonly string[]> {
     return (await this.#inspector?.refusedAccess()) ?? [];

@@ -56,7 +56,7 @@ export class ServerInspector implements AsyncDisposable {
   }
 
   async keys(): Promise<Keys> {
-    const names = new Set((await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[this.#listing]?.() ?? []))).flat());
+    const names = await this.#names(this.#listing);
     const keys = new Map<string, readonly StoredKey[]>();
     for (const key of names) {
       const states = Object.values(await this.#cluster.observe(key));
@@ -66,6 +66,16 @@ export class ServerInspector implements AsyncDisposable {
       );
     }
     return keys;
+  }
+
+  /** The names of all that looks like a lock now, or else of the latest records. */
+  async possibleLocks(): Promise<string[]> {
+    const locks = await this.#names('keys');
+    return locks.length > 0 ? locks : this.#names('records');
+  }
+
+  async #names(listing: 'keys' | 'records'): Promise<string[]> {
+    return [...new Set((await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []))).flat())];
   }
 
   /** Everything that each server stores for locks. */

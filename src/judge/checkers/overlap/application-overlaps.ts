@@ -1,5 +1,7 @@
-/** Judges overlaps of an application's holds. No grant is seen, so the measured lease decides whether the first lock can have ended. */
+/** Judges overlaps of an application's holds. Where no watch shows its lease, the measured one decides whether the first lock can have ended. */
+
 import type { FaultSpan } from '../../../history/fault-spans.ts';
+import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -9,6 +11,7 @@ import type { Nanos } from '../../../model/time.ts';
 import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
+import { classOfService } from './service-overlaps.ts';
 
 /** The faults that kept the holder's copy from renewing its lock at this moment. */
 const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
@@ -60,15 +63,24 @@ export const isOfSlowStart = (later: Hold, { readyAt, holds, lock: { session, ea
   return isEarly(later) || holds.all.filter(isEarly).some(metHolder);
 };
 
+/** Whether the watch shows the lease on which this hold alone rested. */
+export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
+  run.begin.application?.isLeaseSeen === true && run.begin.foundLock?.tenure !== 'term' && leaseOf(hold, run) !== undefined;
+
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
+  if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   // A copy that was held up while its rival took over may still be working under its old lock.
   if (isOfSlowStart(later, run) || holdUpsAt(later, earlier.enterAt, run).length > 0) return 'overrun';
   if (followsLongWork(later, run) || [earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
   const name = classOfUnseen(earlier, later, run);
   // One experiment has shown that the lease is renewed, which does not prove that it always is. A lease that is not renewed counts from the claim of
-  // the job, which may come long before its call.
+  // the job, which may come long before its call. A fault that takes locks away is the likelier cause within the stay that stories allow.
   const { session, renews, earliestExpiry } = run.lock;
-  const mayHaveEnded = session !== undefined && later.enterAt - earlier.enterAt > (renews ? earliestExpiry : leastRemaining(session));
+  const mayBeTakenAway = run.faults
+    .between(earlier.enterLine, later.enterLine)
+    .some(({ kind }) => effectsOf(kind).losesKeys || effectsOf(kind).movesNodeClock);
+  const mayHaveEnded =
+    session !== undefined && later.enterAt - earlier.enterAt > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
   if (name !== 'split-brain') return name;
   if (mayHaveEnded) return 'overrun';
   // A copy that entered long after its last reply may have been granted a lease that had ended by then.
@@ -79,7 +91,7 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
 /** Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy up, are what the scenario tests. */
 export const excuseOfApplication = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const { begin, lock } = run;
-  if (isOfSlowStart(later, run)) return 'a lease may have ended while the copies were starting';
+  if (isOfSlowStart(later, run) && !hasWatchedLease(earlier, run)) return 'a lease may have ended while the copies were starting';
   const isHeldUp = holdUpsOf(earlier, later, run).length + holdUpsAt(later, earlier.enterAt, run).length > 0;
   const isKeptTooLong = begin.witness === 'work' && !begin.longWork && !lock.renews && !isHeldUp;
   return isKeptTooLong ? `the test kept ${processOf(earlier.contender)} inside until its lease may have ended` : undefined;

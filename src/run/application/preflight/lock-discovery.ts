@@ -105,8 +105,11 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
   return uses;
 };
 
+/** Whether a request of this shape may refuse to write a key that exists. */
+export const mayExclude = (shape: string, hasLease: boolean): boolean => CONDITIONAL.test(shape) || (COMPOUND.test(shape) && hasLease);
+
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
-  (CONDITIONAL.test(shape) || (COMPOUND.test(shape) && lease !== undefined)) && !isOverwritten;
+  mayExclude(shape, lease !== undefined) && !isOverwritten;
 
 /** `order:*` for `order:7` and `order:12`. Of a single key, only the last part with a digit is taken for an ID: `:1:order:*` for `:1:order:7`. */
 export const patternOf = (keys: readonly string[]): string => {

@@ -1,19 +1,27 @@
 /**
  * Finds out how the lock of an application behaves, by experiments on two copies. It watches their pace, kills a holder and times the takeover, and
- * then keeps a holder inside for longer than that. None of this needs to know the lock, its server or its protocol.
+ * then keeps a holder inside for longer than that. None of this needs to know the lock, its server or its protocol. Where the tap reads
+ * that, the same experiments show the lock.
  */
+
 import { type ApplicationTraits, longWorkOf, SHORTEST_LEASE, takeoverLimitOf, USUAL_WORK, WORK_LIMIT } from '../../../model/application.ts';
 import type { Contract } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
+import type { Tenure } from '../../../model/found-lock.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
-import { type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import { ROUND_TRIP } from '../../../model/tolerances.ts';
+import { LONGEST_LEASE } from '../../preflight/lease-experiments.ts';
 import { type PreflightBed, SECOND_COPY } from '../../preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
+import { findLock, type SeenLock } from './find-lock.ts';
+import { backOffIn, paceOf } from './pace.ts';
+import { RowScout } from './row-scout.ts';
 
 type Enter = EventOf<'enter'>;
 
@@ -29,6 +37,8 @@ export interface Experiment {
   readonly witness: ServiceWitness;
   readonly service: ServiceTraits;
   readonly contract: Contract | undefined;
+  /** The keys of `--key`. */
+  readonly pattern: string | undefined;
   /** An earlier preflight has seen that the work is done only once. Both copies start together, and the first hold is yet to come. */
   readonly worksOnce: boolean;
   /** LOCK_TTL_MS of its copies. */
@@ -46,37 +56,13 @@ export class WorkIsDone extends Error {
   }
 }
 
-export type Measured = Pick<LockTraits, 'ownTtl' | 'renews' | 'jobDuration'> & { readonly application: ApplicationTraits };
+export type Measured = Pick<LockTraits, 'ownTtl' | 'renews' | 'jobDuration'> & {
+  readonly application: ApplicationTraits;
+  readonly seen?: SeenLock | undefined;
+};
 
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
 const copyOf = ({ writer }: HistoryEvent): string => processOf(writer);
-
-/** The holds that began at or after `since`. */
-const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
-  const [open, lengths, copiesOfKey] = [new Map<number, Enter>(), [] as Nanos[], new Map<string, Set<string>>()];
-  let [restingSince, interval, overlaps] = [undefined as Nanos | undefined, 0, false];
-  for (const event of events) {
-    if (event.type === 'enter' && event.at >= since) {
-      if (open.size === 0 && restingSince !== undefined) interval = Math.max(interval, event.at - restingSince);
-      overlaps ||= [...open.values()].some(({ key }) => key === event.key);
-      copiesOfKey.set(event.key, (copiesOfKey.get(event.key) ?? new Set()).add(copyOf(event)));
-      open.set(event.op, event);
-    }
-    const enter = event.type === 'exit' ? open.get(event.op) : undefined;
-    if (!enter) continue;
-    open.delete(enter.op);
-    lengths.push(event.at - enter.at);
-    restingSince = event.at;
-  }
-  return {
-    interval: Math.ceil(millis(interval)),
-    usualHold: Math.ceil(millis(lengths.toSorted((one, other) => one - other)[Math.floor(lengths.length / 2)] ?? 0)),
-    overlaps,
-    takesTurns: new Set(events.filter(isEnter).map(copyOf)).size > 1,
-    sharesKeys: [...copiesOfKey.values()].some(({ size }) => size > 1),
-    repeatsKeys: copiesOfKey.size < lengths.length,
-  };
-};
 
 export class ApplicationExperiments {
   readonly #options: Experiment;
@@ -102,6 +88,7 @@ export class ApplicationExperiments {
         jobDuration: Math.max(1, service.log?.usualHold ?? USUAL_WORK),
         application: { interval: period, ...runsOnce() },
       };
+    using scout = new RowScout(bed, this.#options.witness);
     const isLeader = service.log?.leader !== undefined;
     const pace = worksOnce || isLeader ? undefined : await this.#watchPace();
     if (isLeader) await this.#start(SECOND_COPY);
@@ -116,24 +103,45 @@ export class ApplicationExperiments {
     });
     const jobDuration = service.callsWork || isLeader ? USUAL_WORK : Math.max(1, pace?.usualHold ?? service.log?.usualHold ?? 0);
     // Two were inside without a fault. The runs will report that, and no experiment could tell more.
-    if (pace?.overlaps) return { ownTtl: null, jobDuration, application: known({}) };
+    if (pace?.overlaps) {
+      const seen = await this.#findLock();
+      const lease = seen?.lease !== undefined && seen.lease <= LONGEST_LEASE ? seen.lease : undefined;
+      return { ownTtl: lease ?? null, jobDuration, seen, application: known(lease === undefined ? {} : { isLeaseSeen: true }) };
+    }
 
-    const { victim, heir } = await this.#killHolder(interval);
+    const { victim, heir } = await this.#killHolder(interval, scout);
     if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key, takeoverLimitOf(this.#options.askedTtl));
-    if (!heir) return { ownTtl: null, renews: true, jobDuration, application: known({ takeover: null }) };
+    if (heir && worksOnce) this.#options.witness.keep(heir);
+    const seen = await this.#findLock();
+    if (!heir) return { ownTtl: null, renews: true, jobDuration, seen, application: known({ takeover: null }) };
     const takeover = Math.ceil(millis(heir.at - victim.at));
     const isLease = (time: Millis): boolean => time > Math.max(SHORTEST_LEASE, (isLeader ? 0 : interval) + LEASE_MARGIN);
-    const lease = isLease(takeover) ? takeover : undefined;
-    if (!service.callsWork)
-      return { ownTtl: lease ?? null, ...(isLeader && { renews: true }), jobDuration, application: known({ takeover }) };
+    // A queue hands a job out again long after its key has expired, and only that counts.
+    const expiredAt = seen?.lock.isQueue ? undefined : seen?.expiredAt;
+    const timed = isLease(takeover) && !seen?.endsWithConnection ? takeover : undefined;
+    const lease = expiredAt === undefined ? timed : seen?.lease;
+    const freedAt = seen?.endsWithConnection ? victim.at : (expiredAt ?? heir.at);
+    const measured = (more: Partial<ApplicationTraits> = {}) => {
+      const backOff = Math.max(backOffIn(bed.events, bed.history.watch.run), Math.ceil(millis(heir.at - freedAt)));
+      const pauses = backOff > interval + LEASE_MARGIN && { backOff };
+      return { jobDuration, seen, application: known({ takeover, ...pauses, ...(expiredAt && { isLeaseSeen: true }), ...more }) };
+    };
+    if (!service.callsWork) return { ownTtl: lease ?? null, ...(isLeader && { renews: true }), ...measured() };
 
-    const { lostAfter, alone = 0, hangsUpAfter } = await this.#keepHolder(victim, heir, { lease, ...known({}) });
-    const application = known({ takeover, ...(hangsUpAfter !== undefined && { hangsUpAfter }) });
-    if (lostAfter === undefined)
-      return { ownTtl: lease ?? null, ...(hangsUpAfter === undefined && { renews: true }), jobDuration, application };
+    const { lostAfter, alone = 0, hangsUpAfter, wasSilent } = await this.#keepHolder(victim, heir, { lease, ...measured().application });
+    if (hangsUpAfter !== undefined) return { ownTtl: lease ?? null, ...measured({ hangsUpAfter }) };
+    // A lock that lasts without any request has no lease. The takeover was late only because the rival slept.
+    if (lostAfter === undefined) return { ownTtl: (wasSilent && !expiredAt ? undefined : lease) ?? null, renews: true, ...measured() };
+    if (expiredAt !== undefined) return { ownTtl: lease ?? null, ...measured() };
     // A rival that enters as soon as it has started shows no lease, unless the takeover did.
     const hasLease = isLease(lease === undefined ? lostAfter - alone : lostAfter);
-    return { ownTtl: hasLease ? Math.min(lostAfter, lease ?? lostAfter) : null, jobDuration, application };
+    return { ownTtl: hasLease ? Math.min(lostAfter, lease ?? lostAfter) : null, ...measured() };
+  }
+
+  async #findLock(): Promise<SeenLock | undefined> {
+    const { bed, pattern } = this.#options;
+    await bed.catchUp();
+    return findLock(bed.history.watch.run, pattern);
   }
 
   async #next(what: string, matches: (event: Enter) => boolean, limit: Millis): Promise<Enter | undefined> {
@@ -179,9 +187,10 @@ export class ApplicationExperiments {
     return { ...enter, at: present ? bed.now : enter.at };
   }
 
-  async #killHolder(interval: Millis): Promise<{ readonly victim: Enter; readonly heir: Enter | undefined }> {
+  async #killHolder(interval: Millis, scout: RowScout): Promise<{ readonly victim: Enter; readonly heir: Enter | undefined }> {
     const { bed, askedTtl } = this.#options;
     const victim = await this.#holder();
+    if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean => enter.key === victim.key && copyOf(enter) !== copyOf(victim);
@@ -199,9 +208,8 @@ export class ApplicationExperiments {
     victim: Enter,
     heir: Enter,
     known: ApplicationTraits & { lease: Millis | undefined },
-  ): Promise<{ lostAfter?: Millis; alone?: Millis; hangsUpAfter?: Millis }> {
-    const { bed, witness, worksOnce } = this.#options;
-    if (worksOnce) witness.keep(heir);
+  ): Promise<{ lostAfter?: Millis; alone?: Millis; hangsUpAfter?: Millis; wasSilent?: boolean }> {
+    const { bed, worksOnce } = this.#options;
     await this.#start(copyOf(victim));
     if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
     const alone = worksOnce ? millis(bed.now - heir.at) : 0;
@@ -210,7 +218,9 @@ export class ApplicationExperiments {
       isEnter(event) ? event.key === holder.key && event.op > holder.op : event.type === 'exit' && event.op === holder.op;
     const end = await bed.next('the lock of a working holder to end, unless it is renewed', ends, longWorkOf(known));
     const after = end && Math.ceil(millis(end.at - holder.at));
-    return after === undefined ? {} : end?.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after };
+    if (after === undefined)
+      return { wasSilent: bed.history.watch.run.traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0 };
+    return end?.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after };
   }
 }
 
@@ -222,7 +232,18 @@ const nothingShared = (key: string, limit: Millis): UsageError =>
     },
   );
 
-export const measuredInWords = ({ ownTtl, renews, application }: Measured, { service: { callsWork }, askedTtl }: Experiment): string[] => {
+const TENURE_WORDS: Readonly<Record<Tenure, string>> = {
+  work: '',
+  period: ' It stays taken after the work.',
+  term: ' A copy keeps it from one piece of work to the next.',
+};
+
+export const measuredInWords = (measured: Measured, experiment: Experiment): string[] => [
+  ...(measured.seen ? [`Its lock is ${measured.seen.name}.${TENURE_WORDS[measured.seen.lock.tenure]}`] : []),
+  ...takeoverInWords(measured, experiment),
+];
+
+const takeoverInWords = ({ ownTtl, renews, application }: Measured, { service: { callsWork }, askedTtl }: Experiment): string[] => {
   const { takeover, hangsUpAfter } = application;
   if (takeover === undefined) return [];
   if (takeover === null)

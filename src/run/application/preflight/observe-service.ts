@@ -48,7 +48,7 @@ const checkContract = ({ permits, readWrite }: Contract = {}): void => {
 
 /** @throws WorkIsDone */
 export const observeApplication = async (
-  { bed, name, contract, say, signal, askedTtl }: ServiceContext,
+  { bed, name, contract, options, say, signal, askedTtl }: ServiceContext,
   { service, witness, worksOnce = false }: { service: ServiceTraits; witness: ServiceWitness; worksOnce?: boolean },
 ): Promise<LockTraits> => {
   checkContract(contract);
@@ -56,13 +56,19 @@ export const observeApplication = async (
   const shown = log?.leader ? 'its log shows its leader' : `its log shows holds of ${duration(log?.usualHold ?? 0)}`;
   if (!worksOnce)
     say(`${name} is judged by its work: ${log ? shown : service.callsWork ? 'it calls the work address' : 'it writes the events file'}.`);
-  const experiment = { bed, witness, service, contract, worksOnce, askedTtl, signal };
+  const experiment = { bed, witness, service, contract, pattern: options.key, worksOnce, askedTtl, signal };
   const measured = await new ApplicationExperiments(experiment).measure();
   for (const line of measuredInWords(measured, experiment)) say(line);
-  const { application, ...lease } = measured;
+  const { application, seen, ...lease } = measured;
   const word = bed.events.find((event) => event.type === 'enter')?.key ?? '';
   const traits = { word, key: '', extends: false, sameValue: false, fenced: false, askedTtl };
-  return { ...traits, ...lease, ...(contract && { contract }), service: { ...service, application } };
+  return {
+    ...traits,
+    ...lease,
+    ...(seen && { foundLock: seen.lock }),
+    ...(contract && { contract }),
+    service: { ...service, application },
+  };
 };
 
 const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean): ServiceLog => ({

@@ -113,6 +113,7 @@ export const serviceOnRedis = (kind: LockKind, { log: seenLog, loadedAt }: Sight
     ...leaseOf(kind),
     ...(uses.some(({ isRenewed }) => isRenewed) && { renews: true }),
     ...(isQueue && { isQueue }),
+    foundLock: { keys: [], pattern, acquires, tenure: 'work', ...(isQueue && { isQueue }) },
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
       locks: { pattern, parts: [...new Set(uses.map(({ key }) => countParts(key)))], acquires, releases: showsReleases ? releases : [] },

@@ -14,6 +14,7 @@ const BESIDE_RIVAL: Millis = 1_200;
 interface Detained {
   readonly enter: EventOf<'enter'>;
   readonly timers: NodeJS.Timeout[];
+  readonly until: Detain['until'];
 }
 
 export class ApplicationDetention implements Detainer {
@@ -34,8 +35,8 @@ export class ApplicationDetention implements Detainer {
     if (event.type === 'death') this.#inside.delete(event.contender);
     if (event.type !== 'enter') return;
     this.#inside.set(event.writer, event);
-    for (const [holder, { enter, timers }] of this.#detained)
-      if (enter.key === event.key) timers.push(setTimeout(() => this.release(holder), BESIDE_RIVAL));
+    for (const [holder, { enter, timers, until }] of this.#detained)
+      if (enter.key === event.key && until !== 'done') timers.push(setTimeout(() => this.release(holder), BESIDE_RIVAL));
   }
 
   /** A leader entered long ago, so a step that waits for any holder takes the present one. */
@@ -44,12 +45,12 @@ export class ApplicationDetention implements Detainer {
     return this.#isLeader && waitsForAny ? [...this.#inside.values()].at(-1) : undefined;
   }
 
-  async detain(_: string, holder: string, { atMost }: Detain): Promise<void> {
+  async detain(_: string, holder: string, { atMost, until }: Detain): Promise<void> {
     const enter = this.#inside.get(holder);
     if (!enter) return;
     for (const timer of this.#detained.get(holder)?.timers ?? []) clearTimeout(timer);
     this.#witness.keep(enter);
-    this.#detained.set(holder, { enter, timers: [setTimeout(() => this.release(holder), atMost)] });
+    this.#detained.set(holder, { enter, until, timers: [setTimeout(() => this.release(holder), atMost)] });
   }
 
   async release(holder: string): Promise<void> {

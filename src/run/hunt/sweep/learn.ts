@@ -3,9 +3,11 @@
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../../model/event.ts';
+import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
+import { byPhase } from './request-phases.ts';
 
 export interface LearnedRequest {
   readonly phase: LockPhase;
@@ -115,20 +117,25 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
   const effects = effectsByShape(events);
   const errors = new Map(events.flatMap((event) => (event.type === 'request' && event.errors ? [[event.shape, event.errors]] : [])));
   const victim = steps[0]?.trial.victim;
-  const sent = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
+  const played = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
+  const sent = begin?.witness === 'work' && hasPhases(begin.foundLock) ? byPhase(played.get('working') ?? [], events, begin) : played;
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt.
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) sent.delete('waking');
+  // A request that changes the lock, such as its release, is never left out for one that does not.
+  const weightOf = ([{ shape, topic }]: readonly [Request, number]): number => Number(effects.has(shape)) + Number(topic !== 'other');
+  const byWeight = (kinds: ReturnType<typeof distinct>) =>
+    kinds.length > MOST_IN_PHASE ? kinds.toSorted((one, other) => weightOf(other) - weightOf(one)) : kinds;
   let leftOut = 0;
   const requests = [...sent].flatMap(([phase, all]) => {
     const isLong = phase === 'waiting' || phase === 'holding';
     // A waiter with a long session may send none in the time that it was watched.
     const heartbeat = isLong ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat') : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
-    const kinds = distinct(others, phase);
+    const kinds = distinct(others, begin?.work ? 'working' : phase);
     // The lock's own requests come at the end of a start.
-    const kept = phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : kinds.slice(0, MOST_IN_PHASE);
+    const kept = phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : byWeight(kinds).slice(0, MOST_IN_PHASE);
     leftOut += kinds.length - kept.length;
     return [...kept, ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
       phase,
@@ -163,7 +170,7 @@ export const learnFrom = async (history: HistorySource, steps: readonly Learning
   return {
     requests,
     leftOut: roles.reduce((sum, role) => sum + role.leftOut, 0),
-    renews: begin?.renewed === true || requests.some(({ phase }) => phase === 'holding'),
+    renews: begin?.renewed === true || (!begin?.work && requests.some(({ phase }) => phase === 'holding')),
     ...(!first.every(isUsual) && { firstUse: Math.min(first.length, MOST_IN_PHASE) }),
     expires: lease !== undefined,
     listens: roles.some(({ listens }) => listens),

@@ -164,13 +164,19 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
       .flatMap(({ phase, number, isHeartbeat, isBurst, shape, victim }) => {
         const { phases: _, ...fault } = variant;
         const which =
-          phase === 'working' || (phase === 'starting' && !isBurst)
+          !isBurst && !isHeartbeat && (profile.ownWork !== undefined || phase === 'starting')
             ? { shape }
             : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
         const isBrief = fault.lasts === undefined && String(fault.fault).startsWith('late');
-        const needsLongLease = isBrief && phase === 'waiting' && lock.listens && profile.mayChangeTtl && can(profile.topology, 'redis');
-        // An application sends the same request as a holder and as a waiter.
-        if (profile.isApplication)
+        const needsLongLease =
+          isBrief &&
+          phase === 'waiting' &&
+          lock.listens &&
+          !profile.isApplication &&
+          profile.mayChangeTtl &&
+          can(profile.topology, 'redis');
+        // Its request may be that of a holder or of a waiter.
+        if (profile.isApplication && phase === 'working')
           return nodeChoices(variant, profile).flatMap((nodes) =>
             [{}, { rival: 'inside' } as const].map((role) => planned({ phase, ...which, ...nodes, ...fault, ...role })),
           );
@@ -201,9 +207,9 @@ const longHold = (lock: LearnedLock, { ownWork }: HuntProfile, links: Pick<Trial
 
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
 const longWait = (lasts: Millis, lock: LearnedLock, profile: HuntProfile, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] => {
-  const { mayChangeTtl, ownWork } = profile;
+  const { mayChangeTtl, ownWork, hasPhases } = profile;
   const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
-  if (ownWork !== undefined || !(outlasts || mayChangeTtl)) return [];
+  if (!hasPhases || !(outlasts || (mayChangeTtl && ownWork === undefined))) return [];
   return [planned({ phase: 'waiting', ...links, lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
 };
 
@@ -284,17 +290,27 @@ const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault):
     isCold: true,
   }));
 
+/** Two shapes may differ only in characters that a name lacks. */
+const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
+  const counts = new Map<string, number>();
+  return trials.map((trial) => {
+    const count = (counts.get(trial.name) ?? 0) + 1;
+    counts.set(trial.name, count);
+    return count === 1 ? trial : { ...trial, name: `${trial.name}-shape-${count}` };
+  });
+};
+
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const probed = probes(lock, profile);
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
-  return [
+  return withUniqueNames([
     ...longWait(16_000, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
     ...earlyExpiry(lock, profile),
     // Each probe takes several leases, so only those of a holder come before the faults.
     ...probed.filter(({ trial }) => trial.phase === 'holding'),
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
-    ...(profile.ownWork === undefined ? stops : []),
+    ...(profile.hasPhases ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     ...atEachRequest(SINGLE_FAULTS, lock, profile),
     ...probed.filter(({ trial }) => trial.phase !== 'holding'),
@@ -302,7 +318,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
     ...firstRequests(lock, profile),
     ...firstUse(lock, 'late-request'),
-  ];
+  ]);
 };
 
 const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => [
@@ -316,7 +332,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
   const onServers = serverFaults(profile).flatMap((fault, index) =>
     phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
   );
-  return [
+  return withUniqueNames([
     ...longWait(70_000, lock, profile),
     ...longWait(16_000, lock, profile, mildLatency(lock)),
     ...longHold(lock, profile),
@@ -324,7 +340,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...onServers,
     ...firstUse(lock, 'close-after'),
     ...atEachRequest(FURTHER_FAULTS, lock, profile),
-  ];
+  ]);
 };
 
 /** Roughly, with its aftermath. */

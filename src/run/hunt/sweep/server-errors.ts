@@ -15,7 +15,5 @@ const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean
   LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
 };
 
-export const canFail = (request: LearnedRequest, error: ServerError, { topology, isApplication }: HuntProfile): boolean =>
-  error in ON_REDIS
-    ? can(topology, 'redis') && (isApplication || ON_REDIS[error as RedisError](request))
-    : request.errors?.includes(error) === true;
+export const canFail = (request: LearnedRequest, error: ServerError, { topology }: HuntProfile): boolean =>
+  error in ON_REDIS ? can(topology, 'redis') && ON_REDIS[error as RedisError](request) : request.errors?.includes(error) === true;

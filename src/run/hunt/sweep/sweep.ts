@@ -46,7 +46,7 @@ const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
 /** Repeats of a trial in which its bug must show again. */
 const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
-const SELF_DRIVEN_TRIES = 6;
+const [SELF_DRIVEN_TRIES, PHASED_TRIES] = [6, 2];
 
 const whyUnlearned = ({ failure, doubts }: RunResult, phasesLeft: number, signal: AbortSignal): string => {
   if (signal.aborted) return "the time ran out while the sweep was learning the lock's requests";
@@ -147,7 +147,7 @@ export class Sweep {
     if (isAmong(cause, new Set(ignored)) || isReported(cause, new Set([...this.#known, ...proved]), accepted)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
-    const tries = profile.ownWork === undefined ? 1 : SELF_DRIVEN_TRIES;
+    const tries = profile.ownWork === undefined ? 1 : profile.hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
     const alone = trials
       .slice(-1)
       .flatMap((trial) =>

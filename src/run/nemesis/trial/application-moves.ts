@@ -1,73 +1,125 @@
 /**
- * The moves of a trial on an application. The test cannot make a copy ask, but it can keep a holder inside. So a holder stays through the fault, and
- * another one afterwards, when the delayed requests arrive.
+ * The moves of a trial on an application. Any copy that is in the trial's phase becomes its victim. A holder stays through the fault, and another one
+ * afterwards, when the delayed requests arrive.
  */
-import { lockModelOf } from '../../../history/lock-model.ts';
-import { takeoverLimitOf } from '../../../model/application.ts';
+
 import { pause } from '../../../model/deadline.ts';
-import type { Begin } from '../../../model/event.ts';
-import { duration } from '../../../model/phrases.ts';
-import { type Millis, millis } from '../../../model/time.ts';
-import { VICTIM } from '../../../model/trial.ts';
-import type { Detainer } from '../detention.ts';
-import { type Setting, StuckError } from './aftermath.ts';
-import type { Cast } from './cast.ts';
-import { LAST_RENEWAL, MOMENT, type Moves } from './moves.ts';
+import { hasPhases } from '../../../model/found-lock.ts';
+import { processOf } from '../../../model/life.ts';
+import type { Millis } from '../../../model/time.ts';
+import { renewalInterval } from '../../../model/tolerances.ts';
+import { type Trial, VICTIM } from '../../../model/trial.ts';
+import { type ApplicationTrialStage, Copies } from './copies.ts';
+import { LAST_RENEWAL, MOMENT, type Moves, renewAgain, resumeRenewal } from './moves.ts';
 
 /** A copy that gets work at all gets some within so many holds. */
 const TURNS = 8;
 
-export const applicationMoves = (cast: Cast, detainer: Detainer, begin: Begin, { names, ttl, signal }: Setting): Moves => {
-  const interval = begin.application?.interval ?? 0;
-  const patience = takeoverLimitOf(begin.session) + interval;
-  /** Long enough for each rival to ask. */
-  const attempt = interval + 2 * MOMENT;
-  /** The test itself must not outlast a lease that is not renewed. */
-  const longestStay: Millis = begin.renewed ? patience : 0.9 * millis(lockModelOf(begin).earliestExpiry);
+export const applicationMoves = (stage: ApplicationTrialStage): Moves => {
+  const { cast, aftermath, detainer, watch, names, ttl, signal } = stage;
+  const { lock, begin } = watch.run;
+  const copies = new Copies(stage);
+  const { attempt } = copies;
+  const renewsLease = lock.renews && lock.session !== undefined;
   let victim = VICTIM;
+  /** The writer of the hold with which the trial began. */
+  let hold = '';
+  const isWaiter = ({ phase, rival }: Trial): boolean =>
+    phase === 'waiting' || phase === 'waking' || (phase === 'working' && rival === 'inside');
 
-  const holdsBegin = (count: number, limit: Millis, copy?: string): Promise<boolean> => {
-    const wanted = cast.count('enters', copy) + count;
-    return cast.until(() => cast.count('enters', copy) >= wanted, limit);
+  const victimWorks = async (times: number): Promise<void> => {
+    const [limit, wanted] = [cast.count('enters') + TURNS, cast.count('enters', victim) + times];
+    await cast.until(() => cast.count('enters', victim) >= wanted || cast.count('enters') >= limit, TURNS * attempt);
   };
 
-  /** Lets the present holder go, and keeps the next one inside. @throws StuckError */
-  const keepNext = async (): Promise<void> => {
-    await detainer.releaseAll();
-    if (!(await holdsBegin(1, patience))) throw new StuckError(`no copy entered within ${duration(patience)}`);
-    await detainer.detain('trial', cast.lastHold ?? '', { gate: 'exit', until: 'done', atMost: longestStay });
+  /** The phase is not known, so the victim goes through all of them. */
+  const playAnyPhase = async (trial: Trial): Promise<void> => {
+    await copies.stay(lock.renews && !isWaiter(trial) ? Math.max(attempt, LAST_RENEWAL * ttl) : attempt);
+    await detainer.release(hold);
+    if (!isWaiter(trial)) await victimWorks(2);
   };
 
-  const stay = async (time: Millis): Promise<void> => {
-    await cast.until(() => false, Math.min(time, longestStay));
-    await detainer.releaseAll();
+  const rivalMoves = async ({ rival }: Trial, limit: Millis): Promise<void> => {
+    const entered = await copies.keepEntering(limit);
+    if (entered !== undefined && rival === 'gone') await copies.freeFor(victim, entered);
   };
 
   return {
-    async prepare({ rival }) {
-      await keepNext();
-      victim = (rival === 'inside' ? names.find((name) => name !== cast.lastHolder) : cast.lastHolder) ?? VICTIM;
+    async prepare(trial) {
+      hold = await copies.keepNext();
+      // A copy that an earlier trial has killed may still be starting.
+      const others = names.filter((name) => name !== processOf(hold));
+      victim =
+        (isWaiter(trial) ? others.toSorted((one, other) => cast.lastRequestOf(other) - cast.lastRequestOf(one))[0] : undefined) ??
+        processOf(hold);
+      if (trial.phase === 'acquiring') await copies.freeFor(victim, hold);
     },
     victim: () => victim,
-    async play({ rival }) {
-      const showsRenewal = begin.renewed === true && rival !== 'inside';
-      await stay(showsRenewal ? Math.max(attempt, LAST_RENEWAL * ttl) : attempt);
-      if (rival === 'inside') return;
-      const limit = cast.count('enters') + TURNS;
-      const wanted = cast.count('enters', victim) + 2;
-      await cast.until(() => cast.count('enters', victim) >= wanted || cast.count('enters') >= limit, TURNS * attempt);
+
+    async play(trial) {
+      const { phase, fault, lasts, heartbeat } = trial;
+      const askedLength = fault === undefined && typeof lasts === 'number' ? lasts : undefined;
+      if (phase === 'working') return playAnyPhase(trial);
+      if (phase === 'holding') return copies.stay(askedLength ?? LAST_RENEWAL * ttl);
+      if (phase === 'waiting') await copies.stay(askedLength ?? Math.max(attempt, heartbeat ? ttl : 0));
+      if (askedLength !== undefined) return;
+      // A copy that blocks has sent its requests already, and repeats them only after its next hold.
+      if (phase !== 'acquiring') await detainer.release(hold);
+      await victimWorks(phase === 'releasing' ? 1 : 2);
     },
-    async duringFault({ lasts = 'moment' }) {
-      if (lasts === 'moment') return pause(MOMENT, signal);
+
+    async trapped({ phase }) {
+      await copies.admitRivals();
+      if (phase === 'working') return;
+      cast.endWaits();
+      if (phase === 'waiting' && !cast.is(hold, 'inside')) {
+        hold = cast.lastHold ?? hold;
+        await copies.keep(hold);
+      }
+    },
+
+    async duringFault(trial) {
+      const { phase, lasts = 'moment', rival, race } = trial;
+      if (phase === 'holding' && lasts !== 'moment') await copies.keep(hold, copies.patience);
+      if (race || (phase === 'waiting' && rival === 'gone')) await detainer.release(hold);
+      if (lasts === 'moment') {
+        const mayBeFree = phase !== 'working' && !cast.is(hold, 'inside') && !cast.hasEntry(victim);
+        await Promise.all([pause(MOMENT, signal), mayBeFree && rivalMoves(trial, Math.min(attempt, renewalInterval(ttl)))]);
+        return;
+      }
       await pause(typeof lasts === 'number' ? lasts : ttl, signal);
+      if (phase === 'waiting' && cast.is(hold, 'inside') && lock.renews) await cast.until(() => !cast.hasEntry(victim), aftermath.expiry);
       // The victim's lock has ended, or is about to.
-      if (await holdsBegin(1, ttl / 2 + attempt))
-        await detainer.detain('trial', cast.lastHold ?? '', { gate: 'exit', until: 'done', atMost: longestStay });
+      else await rivalMoves(trial, ttl / 2 + attempt);
     },
-    afterFault: () => stay(attempt),
-    async aftermath() {
-      await keepNext();
-      await stay(attempt);
+
+    async afterFault({ phase, lasts = 'moment', fault, race }) {
+      const isRenewing = phase === 'holding' && renewsLease && !race;
+      if (isRenewing && lasts !== 'moment') await renewAgain(stage, hold);
+      else if (isRenewing && typeof fault === 'string' && cast.hasEntry(victim)) {
+        // A rival that takes over shows how often a holder renews.
+        copies.keepEntering(aftermath.patience).catch(() => {});
+        await resumeRenewal(stage, hold);
+        cast.endWaits();
+      }
+      // A late release must meet the rival.
+      if (phase === 'holding') await detainer.release(hold);
+      await copies.stay(phase === 'working' ? attempt : MOMENT);
+      await copies.admitRivals();
+    },
+
+    async aftermath({ phase, lasts }) {
+      const next = await copies.keepNext();
+      // Without the lock's record, only a rival's entry can show what the fault has left behind.
+      if (!hasPhases(begin.foundLock)) await copies.stay(attempt);
+      else if (renewsLease && phase === 'holding' && lasts === 'lease') {
+        // A client that has lost a lock may not renew its next one.
+        if (processOf(next) !== victim) await copies.freeFor(victim, next).then(() => copies.keepEntering(attempt));
+        await copies.admitRivals();
+        const renewals = cast.count('renewals');
+        await copies.stay(1.2 * ttl, () => cast.count('renewals') > renewals);
+      }
+      await detainer.releaseAll();
     },
   };
 };

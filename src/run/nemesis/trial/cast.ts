@@ -1,7 +1,7 @@
 /** Directs each contender by its gates, one move at a time, and knows from the history what it is doing. */
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import type { Millis } from '../../../model/time.ts';
+import type { Millis, Nanos } from '../../../model/time.ts';
 import type { ContenderControl } from '../../faults/contender-control.ts';
 import { unlessLate } from '../unless-late.ts';
 import type { Watch } from '../watch.ts';
@@ -22,6 +22,7 @@ export class Cast {
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
+  readonly #requestedAt = new Map<string, Nanos>();
   /** By contender. */
   readonly #counts: Record<Counted, Map<string, number>> = {
     enters: new Map(),
@@ -67,19 +68,25 @@ export class Cast {
         if (event.f === 'extend') this.#count('renewals', processOf(writer));
         return;
       case 'request':
+        this.#requestedAt.set(event.by, event.at);
         if (event.topic === 'lock') this.#count('requests', event.by);
         if (event.topic !== 'heartbeat' || !this.#holdsBySession(event.by)) return;
         this.#count('heartbeats', event.by);
         this.#count('renewals', event.by);
         return;
       case 'change':
-        if ((event.what === 'renewed' || event.what === 'overwritten') && !event.replicated && event.by && this.is(event.by, 'inside'))
+        if ((event.what === 'renewed' || event.what === 'overwritten') && !event.replicated && event.by && this.#isHolder(event.by))
           this.#count('renewals', event.by);
     }
   }
 
+  /** The holds of an application are named after their lanes. */
+  #isHolder(name: string): boolean {
+    return this.is(name, 'inside') || this.is(`${name}/1`, 'inside');
+  }
+
   #holdsBySession(name: string): boolean {
-    return this.is(name, 'inside') && this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
+    return this.#isHolder(name) && this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
   }
 
   #count(what: Counted, name: string): void {
@@ -100,6 +107,10 @@ export class Cast {
 
   is(name: string, ...activities: readonly Activity[]): boolean {
     return activities.includes(this.#activities.get(name) ?? 'busy');
+  }
+
+  lastRequestOf(name: string): Nanos {
+    return this.#requestedAt.get(name) ?? 0;
   }
 
   wantsLock(name: string): boolean {

@@ -1,6 +1,7 @@
 /** The moves of the contenders in a trial: before the victim's phase, during the fault, and after it. */
 
 import { pause } from '../../../model/deadline.ts';
+import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
@@ -26,6 +27,8 @@ export interface Moves {
   victim(): string;
   /** Begins the phase. Resolves when it is over, or has shown all of its requests. */
   play(trial: Trial): Promise<void>;
+  /** Called when the trap has sprung, or the phase has passed without that. */
+  trapped?(trial: Trial): Promise<void>;
   /** Resolves when the fault is to end. */
   duringFault(trial: Trial): Promise<void>;
   /** Lets what the fault has delayed meet the rival. */
@@ -38,8 +41,27 @@ export interface TrialStage extends Setting {
   readonly aftermath: Aftermath;
 }
 
+/** Lets a holder that has lost its lock renew it twice, and react. */
+export const renewAgain = async ({ cast, ttl }: TrialStage, victim: string): Promise<void> => {
+  const hasLeft = (): boolean => !cast.is(victim, 'inside');
+  for (let round = 0; round < 2; round += 1) {
+    await cast.until(hasLeft, 1.5 * SENT);
+    const requests = cast.count('requests', processOf(victim));
+    if (!(await cast.until(() => hasLeft() || cast.count('requests', processOf(victim)) > requests, ttl))) return;
+  }
+  await cast.until(hasLeft, REACTION);
+};
+
+/** A holder whose renewal has met a fault stays until it sends the next one. If it sends none, the rival enters and shows two renewals. */
+export const resumeRenewal = async ({ cast, aftermath, ttl }: TrialStage, victim: string): Promise<void> => {
+  const sent = (): number => cast.count('requests', processOf(victim)) + cast.count('heartbeats', processOf(victim));
+  const before = sent();
+  await cast.until(() => !cast.is(victim, 'inside') || sent() > before, Math.max(aftermath.patience, aftermath.expiry + 2 * ttl));
+};
+
 /** For contenders that obey their gates. */
-export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStage): Moves => {
+export const directedMoves = (stage: TrialStage): Moves => {
+  const { cast, aftermath, names, ttl, signal } = stage;
   let victim = VICTIM;
   const isVictimDone = (): boolean => cast.is(victim, 'inside', 'idle') && !cast.wantsLock(victim);
   const stay = (wanted: Millis): Millis => aftermath.stay(wanted);
@@ -49,24 +71,6 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
     if (trial.rival !== 'gone' || !hasEntered) return;
     await cast.leave(rivalOf(trial));
     await cast.until(() => cast.is(rivalOf(trial), 'idle'), MOMENT);
-  };
-
-  /** Lets a holder that has lost its lock renew it twice, and react. */
-  const renewAgain = async (): Promise<void> => {
-    const hasLeft = (): boolean => !cast.is(victim, 'inside');
-    for (let round = 0; round < 2; round += 1) {
-      await cast.until(hasLeft, 1.5 * SENT);
-      const requests = cast.count('requests', victim);
-      if (!(await cast.until(() => hasLeft() || cast.count('requests', victim) > requests, ttl))) return;
-    }
-    await cast.until(hasLeft, REACTION);
-  };
-
-  /** A holder whose renewal has met a fault stays until it sends the next one. If it sends none, the rival enters and shows two renewals. */
-  const resumeRenewal = async (): Promise<void> => {
-    const sent = (): number => cast.count('requests', victim) + cast.count('heartbeats', victim);
-    const before = sent();
-    await cast.until(() => !cast.is(victim, 'inside') || sent() > before, Math.max(aftermath.patience, aftermath.expiry + 2 * ttl));
   };
 
   /** Under a fault of the servers, a second attempt meets what a failed one has left. */
@@ -135,10 +139,10 @@ export const directedMoves = ({ cast, aftermath, names, ttl, signal }: TrialStag
       const { phase, lasts = 'moment' } = trial;
       if (trial.race) await pause(SENT, signal);
       const isRenewing = phase === 'holding' && aftermath.renews;
-      if (isRenewing && lasts !== 'moment') await renewAgain();
+      if (isRenewing && lasts !== 'moment') await renewAgain(stage, victim);
       // With a sibling, no hold outlasts its lease.
       else if (isRenewing && typeof trial.fault === 'string' && !trial.sibling && !trial.race && cast.hasEntry(victim))
-        await resumeRenewal();
+        await resumeRenewal(stage, victim);
       // A waiter may have to connect again.
       else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
       else await cast.until(isVictimDone, stay(MOMENT));

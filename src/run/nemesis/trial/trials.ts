@@ -54,7 +54,7 @@ export class Trials {
     this.#cast = new Cast(contenders, watch, signal);
     const stage = { ...setting, cast: this.#cast, aftermath: new Aftermath(this.#cast, begin, setting) };
     this.#stage = stage;
-    if (detainer && begin.witness === 'work') this.#moves = applicationMoves(this.#cast, detainer, begin, setting);
+    if (detainer && begin.witness === 'work') this.#moves = applicationMoves({ ...stage, detainer, tap: options.tap, watch });
     else this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
   }
 
@@ -120,6 +120,7 @@ export class Trials {
     // The end of the trial may cut the phase short.
     const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
     const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
+    await this.#moves.trapped?.(trial);
     if (traps && !fits(fault, sprung)) return 'absent';
     const cancels = typeof fault !== 'string' && effectsOf(fault.kind).cancels;
     // A wait can only be cancelled once it has begun.

@@ -2,10 +2,10 @@
 
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { steeringOf } from '../../../model/lock-profile.ts';
+import { canChoosePhase, steeringOf } from '../../../model/lock-profile.ts';
 import { duration } from '../../../model/phrases.ts';
 import { askerNames, faultsOf } from '../../../model/scenario.ts';
-import { castOf, SIBLING, THIRD, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
+import { castOf, SIBLING, THIRD, type Trial, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
 import type { Rule } from './rule.ts';
 
 export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
@@ -35,7 +35,11 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   const role = trials.flatMap((trial) => thirdRoleOf(trial) ?? []).find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
   if (role) return { why: `has a trial with ${role.purpose}`, hint: `Give ${THIRD} a role with ${role.field}: true.` };
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
-  if (trials.some(({ phase, probe }) => (phase === 'working') === takesOrders || (probe && !takesOrders)))
+  const canPlay = ({ phase, probe }: Trial): boolean =>
+    takesOrders
+      ? phase !== 'working'
+      : !probe && (phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits)));
+  if (!trials.every(canPlay))
     return {
       why: takesOrders
         ? 'has a trial in the phase `working`, which is for programs with work of their own'

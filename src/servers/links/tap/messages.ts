@@ -34,6 +34,9 @@ export interface TapCalls {
   /** @returns the tap's address for each route */
   open(plan: TapPlan): Promise<readonly Address[]>;
   switchLink(link: string, state: LinkState): Promise<void>;
+  watchKeys(keys: readonly string[]): Promise<void>;
+  /** Writes the changes that the servers have made so far. */
+  catchUp(): Promise<void>;
   setTrap(trap: number, spec: TrapSpec): void;
   closeTrap(trap: number): void;
   failTrap(trap: number, error: ServerError): void;

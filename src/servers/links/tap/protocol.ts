@@ -54,6 +54,8 @@ export interface Protocol {
 
 /** Reports the changes of the lock's keys through `KindContext.write`, and attaches itself again when it loses a server. */
 export interface KeyWatch {
+  /** For a watch that follows only keys that it knows by name: begins anew, with these too. */
+  add?(keys: readonly string[]): Promise<void>;
   /** Resolves when the first attempt to attach has ended, with or without success. Contenders connect after that. */
   readonly attached: Promise<void>;
   /** Resolves when the changes so far have been written. The tap waits only for a moment. */

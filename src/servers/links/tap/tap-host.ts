@@ -100,6 +100,15 @@ class TapHost implements TapCalls {
       else await listener.accept();
   }
 
+  async watchKeys(keys: readonly string[]): Promise<void> {
+    await within(ATTACH_LIMIT, 'the watches', Promise.all(this.#watches.map((watch) => watch.add?.(keys)))).catch(() => {});
+  }
+
+  async catchUp(): Promise<void> {
+    await within(CATCH_UP_LIMIT, 'the last changes', Promise.all(this.#watches.map((watch) => watch.caughtUp?.()))).catch(() => {});
+    this.#log?.flush();
+  }
+
   setTrap(trap: number, spec: TrapSpec): void {
     this.#traps.set(trap, spec, (request) => {
       // The request's line precedes all that the nemesis does about it.
@@ -122,10 +131,9 @@ class TapHost implements TapCalls {
 
   async close(): Promise<number> {
     for (const { listener } of this.#listeners.splice(0)) listener.close();
-    const watches = this.#watches.splice(0);
-    await within(CATCH_UP_LIMIT, 'the last changes', Promise.all(watches.map((watch) => watch.caughtUp?.()))).catch(() => {});
+    await this.catchUp();
     const count = this.#log?.close() ?? 0;
-    for (const watch of watches) watch.close();
+    for (const watch of this.#watches.splice(0)) watch.close();
     for (const connection of this.#connections) connection.close();
     this.#traps.liftAll();
     return count;

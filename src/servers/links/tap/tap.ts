@@ -120,6 +120,14 @@ export class Tap implements TapControl, AsyncDisposable {
     };
   }
 
+  watchKeys(keys: readonly string[]): Promise<void> {
+    return this.#order('watchKeys', keys);
+  }
+
+  catchUp(): Promise<void> {
+    return this.#order('catchUp');
+  }
+
   async setTrap(spec: TrapSpec): Promise<Trap> {
     const trap = ++this.#lastId;
     const sprung = new Promise<TrappedRequest | undefined>((resolve) => this.#unsprung.set(trap, resolve));

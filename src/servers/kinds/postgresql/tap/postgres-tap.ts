@@ -25,13 +25,24 @@ const canWatch = (lock: LockName, { role }: TappedServer): boolean => lock.id !=
 
 export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) => {
   const locks = keys.exact.flatMap((key) => lockNameOf(key) ?? []);
-  const sessionsOn = new Map<string, Sessions>();
-  const watches = servers.flatMap((server) => {
-    const [{ name: node, admin }, sessions] = [server, new Sessions()];
-    sessionsOn.set(node, sessions);
-    const isWatched = admin && locks.length > 0 && locks.every((lock) => canWatch(lock, server));
-    return isWatched ? [new ServerWatch({ node, admin, locks, sessions, clock, write })] : [];
-  });
+  const sessionsOn = new Map(servers.map(({ name }) => [name, new Sessions()]));
+  const openWatches = (): ServerWatch[] =>
+    servers.flatMap((server) => {
+      const { name: node, admin } = server;
+      const watchable = locks.filter((lock) => canWatch(lock, server));
+      const isWatched = admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
+      return isWatched
+        ? [new ServerWatch({ node, admin, locks: watchable, sessions: sessionsOn.get(node) as Sessions, clock, write })]
+        : [];
+    });
+  let watches = openWatches();
+  let isClosed = false;
+  const reopen = async (): Promise<void> => {
+    await Promise.all(watches.map((watch) => watch.close()));
+    if (!isClosed) watches = openWatches();
+    await Promise.all(watches.map(({ attached }) => attached));
+  };
+  let reopened = Promise.resolve();
   const statements = new RecentMap<string, Statement>(STATEMENTS_REMEMBERED);
   const describe = (sql: string): Statement => {
     const statement = statements.get(sql) ?? describeStatement(sql);
@@ -44,8 +55,14 @@ export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) =>
     watch: {
       attached: Promise.all(watches.map(({ attached }) => attached)).then(() => {}),
       caughtUp: async () => void (await Promise.all(watches.map((watch) => watch.caughtUp()))),
+      add(names) {
+        locks.push(...names.flatMap((name) => lockNameOf(name) ?? []));
+        reopened = reopened.then(reopen);
+        return reopened;
+      },
       close() {
-        for (const watch of watches) watch.close();
+        isClosed = true;
+        for (const watch of watches) void watch.close();
       },
     },
   };

@@ -31,12 +31,16 @@ export class ServerWatch implements KeyWatch {
   readonly #options: WatchOptions;
   readonly #closed = new AbortController();
   #client: Client | undefined;
+  #watching: Promise<void> | undefined;
   /** Called after the next look. Undefined while the watch is off. */
   #onLooked: (() => void)[] | undefined;
 
   constructor(options: WatchOptions) {
     this.#options = options;
-    this.attached = keepAttached(this.#closed.signal, (onAttached) => this.#watch(onAttached));
+    this.attached = keepAttached(this.#closed.signal, (onAttached) => {
+      this.#watching = this.#watch(onAttached);
+      return this.#watching;
+    });
   }
 
   async #watch(onAttached: () => void): Promise<void> {
@@ -106,8 +110,10 @@ export class ServerWatch implements KeyWatch {
     });
   }
 
-  close(): void {
+  /** Resolves when its last line is written. */
+  async close(): Promise<void> {
     this.#closed.abort();
     this.#client?.connection.stream.destroy();
+    await this.#watching?.catch(() => {});
   }
 }

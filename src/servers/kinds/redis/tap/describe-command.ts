@@ -92,12 +92,22 @@ const isListening = (name: string, words: readonly string[]): boolean =>
   (name === 'CLIENT TRACKING' && words[2]?.toUpperCase() === 'ON') ||
   (name.startsWith('XREAD') && words.some((word) => word.toUpperCase() === 'BLOCK'));
 
-/** The shape of a request that sets an expiry, or of the script that it loads, if that script's source does. */
-export const expiringShapeIn = ({ name, shape }: Command, words: readonly string[]): string | undefined => {
-  if (/^H?P?EXPIRE(AT)?$/.test(name)) return shape;
-  const source = name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined;
-  if (source === undefined || !/["']h?p?expire(at)?["']/i.test(source)) return undefined;
-  return name === 'EVAL' ? shape : shapeOf('EVAL', ['EVAL', source]);
+export type Purpose = 'sets-expiry' | 'unlocks';
+
+const purposeOfScript = (source: string): Purpose | undefined => {
+  if (/["']h?p?expire(at)?["']/i.test(source)) return 'sets-expiry';
+  const commands = [...source.matchAll(/\.p?call\s*\(\s*["']?(\w+)/g)].map(([, name = '']) => name.toUpperCase());
+  const writes = commands.filter((name) => !READS.has(name) && name !== 'PUBLISH');
+  return writes.length > 0 && writes.every((name) => name === 'DEL' || name === 'UNLINK') ? 'unlocks' : undefined;
+};
+
+/** What requests of a shape are for, if this one shows it: by its name, or by the source of the script that it runs or loads. */
+export const purposeIn = ({ name, shape }: Command, words: readonly string[]): readonly [shape: string, Purpose] | undefined => {
+  if (/^H?P?EXPIRE(AT)?$/.test(name)) return [shape, 'sets-expiry'];
+  if (name === 'DELEX' || name === 'DELIFEQ') return [shape, 'unlocks'];
+  const source = (name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined) ?? '';
+  const purpose = source === '' ? undefined : purposeOfScript(source);
+  return purpose && [name === 'EVAL' ? shape : shapeOf('EVAL', ['EVAL', source]), purpose];
 };
 
 export const shortened = (word: string): string => (word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word);

@@ -33,7 +33,7 @@ const open = (options: Partial<RedisProtocolOptions> = {}, keys: LockKeySpec = {
       keys: new LockKeys(keys),
       sampler: new Sampler({ now: () => seen.now }),
       effects: new Map(),
-      expiringShapes: new Set(),
+      purposes: new Map(),
       isInCluster: false,
       ...options,
     },
@@ -247,9 +247,9 @@ it('offers only errors that the request could get', () => {
 
 it('marks the requests that set an expiry, also of a script that another connection has loaded', () => {
   const renew = "return(redis.call('PEXPIRE',KEYS[1],9))";
-  const expiringShapes = new Set<string>();
-  open({ expiringShapes }).send(`SCRIPT LOAD ${renew}`);
-  const { seen, send } = open({ expiringShapes });
+  const purposes = new Map();
+  open({ purposes }).send(`SCRIPT LOAD ${renew}`);
+  const { seen, send } = open({ purposes });
   send(`EVALSHA ${createHash('sha1').update(renew).digest('hex')} 1 orders`, 'EXPIRE orders 3', 'EVAL return(1) 1 orders', 'GET orders');
   expect(seen.requests.map(({ setsExpiry }) => setsExpiry)).toEqual([true, true, undefined, undefined]);
 });

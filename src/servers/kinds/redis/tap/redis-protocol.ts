@@ -6,9 +6,10 @@ import { ConnectionState, type PlacedCommand } from './connection-state.ts';
 import {
   type Command,
   describeCommand,
-  expiringShapeIn,
   type ParsedCommand,
+  type Purpose,
   parseCommand,
+  purposeIn,
   READS,
   SCRIPTS,
   SUBSCRIPTIONS,
@@ -40,8 +41,8 @@ export interface RedisProtocolOptions {
   readonly sampler: Sampler;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
-  /** The shapes that set an expiry. The source of a script passes only once, on any connection. */
-  readonly expiringShapes: Set<string>;
+  /** What each shape is for. The source of a script passes only once, on any connection. */
+  readonly purposes: Map<string, Purpose>;
   /** A node of a cluster redirects a write, and never says READONLY. */
   readonly isInCluster: boolean;
   /** Only for a server of our own. On another, the tap inserts no command. */
@@ -137,10 +138,10 @@ export class RedisProtocol implements Protocol {
   #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
     const { by, newId, toServer } = this.#connection;
     const { name, topic, text, shape, keys, listens } = command;
-    const { expiringShapes, sampler } = this.#options;
-    const expiring = expiringShapeIn(command, words);
-    if (expiring !== undefined) expiringShapes.add(expiring);
-    const setsExpiry = topic === 'lock' && expiringShapes.has(shape);
+    const { purposes, sampler } = this.#options;
+    const shown = purposeIn(command, words);
+    if (shown) purposes.set(...shown);
+    const purpose = topic === 'lock' && purposes.get(shape);
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
     const replicas = name === 'WAIT' && Number(words[1]);
     const request: Request = {
@@ -152,7 +153,8 @@ export class RedisProtocol implements Protocol {
       ...(replicas && Number.isSafeInteger(replicas) && replicas > 0 && { replicas }),
       ...(name === 'EXEC' && { commits: true }),
       ...(listens && { listens }),
-      ...(setsExpiry && { setsExpiry }),
+      ...(purpose === 'sets-expiry' && { setsExpiry: true }),
+      ...(purpose === 'unlocks' && { unlocks: true }),
       ...(omitted && { omitted }),
     };
     const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };

@@ -1,5 +1,7 @@
 /** The tap on Redis: it reads RESP on every server, and watches the keys on servers of our own. */
+
 import type { OpenKindTap } from '../../../links/tap/protocol.ts';
+import type { Purpose } from './describe-command.ts';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.ts';
 import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
 import { Sampler } from './sampler.ts';
@@ -7,7 +9,7 @@ import { Sampler } from './sampler.ts';
 export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
   const sampler = new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
-  const expiringShapes = new Set<string>();
+  const purposes = new Map<string, Purpose>();
   const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {
     if (effects.get(shape) !== 'creates') effects.set(shape, what === 'created' && firstWrite !== 'needs none' ? 'creates' : 'writes');
   };
@@ -22,7 +24,7 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
     protocol(connection) {
       const watch = watches.get(connection.node);
       const watched = watch && { senders: watch.senders, onNotificationsSet: () => watch.attachAgain() };
-      return new RedisProtocol(connection, { keys, sampler, effects, expiringShapes, isInCluster, ...(watched && { watched }) });
+      return new RedisProtocol(connection, { keys, sampler, effects, purposes, isInCluster, ...(watched && { watched }) });
     },
     watch: {
       attached: Promise.all(all.map(({ attached }) => attached)).then(() => {}),

@@ -1,0 +1,195 @@
+/**
+ * An application reports only its holds. This infers the rest of each turn from its requests, so that the duties judge it as they judge a program:
+ *
+ *     SET NX → nil      SET NX → OK    enter … exit    DEL → 1
+ *     └─ refused ─┘     └───────────────── held ─────────────┘
+ *
+ * Requests do not show which thread sent them, or what a copy does beside its work. So a doubt favours the application: a hold gets any grant that
+ * can explain it, and a copy may use its grant until it sends a release.
+ */
+
+import { namesKey } from '../../model/conversation.ts';
+import type { FoundLock } from '../../model/found-lock.ts';
+import { grouped } from '../../model/grouped.ts';
+import { lockNameOf } from '../../model/postgres-lock.ts';
+import type { Nanos } from '../../model/time.ts';
+import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
+import { type Entries, type Entry, renewalsOf } from '../entries.ts';
+import { SpanIndex } from '../span-index.ts';
+import { type Moment, NEVER } from '../time-span.ts';
+import type { Change, Exchange, Traffic } from '../traffic.ts';
+import type { HeldTurn, Turn, Turns } from '../turns.ts';
+import { type Attempt, attemptsIn, type KeyActivity, settledAt } from './attempts.ts';
+import { serverKeysOf } from './server-keys.ts';
+
+interface Evidence {
+  readonly turns: Turns;
+  readonly entries: Entries;
+  readonly traffic: Traffic;
+}
+
+/** The shapes of a lock's requests, by what they were seen to do. */
+const shapesOf = (changes: readonly (Change | undefined)[], { acquires }: FoundLock): ReadonlySet<string> =>
+  new Set(changes.flatMap((change) => change?.exchange?.shape ?? []).filter((shape) => !acquires.includes(shape)));
+
+const releaseOf = ({ ended, owner }: Entry): Change | undefined => (ended?.what === 'deleted' && ended.by === owner ? ended : undefined);
+
+/** The process was told of this grant, and had not given it back by then. */
+const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
+  entry.created.earliestAt <= at &&
+  (entry.to >= at || (entry.created.exchange?.reply !== undefined && (releaseOf(entry)?.earliestAt ?? NEVER) > at));
+
+class TurnInference {
+  readonly #lock: FoundLock;
+  readonly #evidence: Evidence;
+  readonly #releases: ReadonlySet<string>;
+  readonly #renewals: ReadonlySet<string>;
+  readonly all: Turn[] = [];
+  readonly ofHold = new Map<HeldTurn, HeldTurn>();
+
+  constructor(lock: FoundLock, evidence: Evidence) {
+    this.#lock = lock;
+    this.#evidence = evidence;
+    this.#releases = shapesOf(evidence.entries.all.map(releaseOf), lock);
+    this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock);
+  }
+
+  add(activity: KeyActivity): void {
+    const mayAsk = ({ shape, unlocks }: Exchange): boolean => !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
+    const unused = new Set(attemptsIn(activity, mayAsk, this.#evidence.traffic));
+    const held: HeldTurn[] = [];
+    for (const hold of activity.holds) {
+      const turn = this.#turnOf(hold, held.at(-1), unused, activity);
+      if (turn !== held.at(-1)) held.push(turn);
+      this.ofHold.set(hold, turn);
+    }
+    const spans = new SpanIndex<Turn>();
+    for (const [index, turn] of held.entries()) {
+      this.#end(turn, turn.entered.at, held[index + 1]?.from ?? NEVER, activity);
+      spans.add('', turn);
+    }
+    for (const { requests, entries, to } of unused) {
+      const [{ at, line }] = requests;
+      if (spans.touching('', at).length > 0) continue;
+      const { process, key } = activity;
+      const turn: Turn = { asker: process, process, key, isInferred: true, asked: { at, line }, earliestGrant: at, from: at, to };
+      // A copy may take the lock, and find no work.
+      const isGranted = entries.some((entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply);
+      if (isGranted) this.#end(Object.assign(turn, { grantedAt: to }), to, NEVER, activity);
+      else this.#add(turn);
+    }
+  }
+
+  /** Removes the hold's attempt from `unused`. @returns `previous` if the hold belongs to that turn */
+  #turnOf(hold: HeldTurn, previous: HeldTurn | undefined, unused: Set<Attempt>, activity: KeyActivity): HeldTurn {
+    const { process, key } = activity;
+    const { at } = hold.entered;
+    const earlier = [...unused].filter(({ requests: [first] }) => first.at <= at);
+    const grants = earlier.filter(({ entries }) => entries.some((entry) => mayRelyOn(entry, at)));
+    const isBeside = previous !== undefined && previous.to > at;
+    const grant = grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
+    const isUnreleased = previous && !this.#releaseAfter(previous, previous.entered.at, at, activity) && !this.#deathAfter(previous, at);
+    if (!grant && isUnreleased && this.#continues(previous, hold, activity))
+      return Object.assign(
+        previous,
+        hold.to >= previous.to && { exited: hold.exited, died: hold.died, confirmedAt: hold.confirmedAt ?? at, to: hold.to },
+      );
+
+    // Without a release, the hold may be further work under a grant that has run out. That is an overrun, and no attempt.
+    const isNewAttempt = (!isUnreleased || isBeside) && !this.#isHandedOver(hold, key);
+    const attempt =
+      grant ?? (isNewAttempt ? earlier.findLast(({ requests: [first] }) => first.at > (previous?.entered.at ?? 0)) : undefined);
+    const turn: HeldTurn = { ...hold, asker: isBeside ? hold.asker : process, key, isInferred: true };
+    if (!attempt) return turn;
+    unused.delete(attempt);
+    const [{ at: from, line }] = attempt.requests;
+    const grantedAt = attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
+    return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
+  }
+
+  /** Whether a hold without a grant of its own is further work of that turn. */
+  #continues(previous: HeldTurn, { key: work, from: at }: HeldTurn, { holds, key, process }: KeyActivity): boolean {
+    if (holds.some((other) => other.key === work && other.from < at && other.to > at)) return false;
+    const { entries } = this.#evidence;
+    const present = entries.ofKey(key, at);
+    if (present.some(({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG)) return true;
+    const isWatched = entries.stores.every((store) => entries.watchedSince(store, at) <= previous.from);
+    return this.#lock.tenure === 'term' && isWatched && present.every(({ owner }) => owner !== undefined && owner !== process);
+  }
+
+  /** A sender may take the lock for a job that another copy works on. Then the sender has a grant, and no hold. */
+  #isHandedOver({ process, from: at }: HeldTurn, key: string): boolean {
+    const { entries, turns } = this.#evidence;
+    return entries.ofKey(key, at - BACKOFF, at).some((entry) => {
+      const { owner = process, created, to } = entry;
+      return owner !== process && !created.queued && mayRelyOn(entry, at) && turns.ofProcess(owner, created.earliestAt, to).length === 0;
+    });
+  }
+
+  /** The request that gave up the grant that the turn had at `heldAt`, or else the first one that tried to. */
+  #releaseAfter(turn: Turn, heldAt: Nanos, before: Nanos, { requests, entries }: KeyActivity): Exchange | undefined {
+    const grant = entries.findLast(({ created }) => created.earliestAt <= heldAt);
+    const removal = grant && releaseOf(grant)?.exchange;
+    if (removal && removal.at <= before && removal.at >= heldAt) return removal;
+    // Any transaction ends with COMMIT, and only the lock's own releases it.
+    const ownConnection = lockNameOf(turn.key) && grant?.created.ephemeral ? grant.created.exchange?.connection : undefined;
+    const isRelease = ({ shape, unlocks, connection }: Exchange): boolean =>
+      unlocks === true || (this.#releases.has(shape) && connection === (ownConnection ?? connection));
+    const since = turn.exited?.how === 'left' ? heldAt : turn.to - OUTPUT_DELAY;
+    return requests.find((request) => request.at >= Math.max(heldAt, since) && request.at <= before && isRelease(request));
+  }
+
+  /** A turn with a grant ends with its release. Without one, the copy may still be busy under its lock, or keep it on purpose. */
+  #end(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
+    const release = this.#releaseAfter(turn, heldAt, next, activity);
+    const keptUntil = activity.entries.findLast(({ created }) => created.earliestAt <= heldAt)?.to ?? turn.to;
+    const unreleased = Math.min(keptUntil, this.#lock.tenure === 'work' ? turn.to + BACKOFF : NEVER);
+    turn.to = Math.max(turn.to, Math.min(next, release ? settledAt(release, this.#evidence.traffic) : unreleased));
+    this.#add(Object.assign(turn, release && { release }));
+  }
+
+  #deathAfter({ process, from }: Turn, until: Nanos): Moment | undefined {
+    return this.#evidence.turns.deaths.find(({ contender, at }) => contender === process && at > from && at <= until);
+  }
+
+  #add(turn: Turn): void {
+    const died = this.#deathAfter(turn, turn.to);
+    this.all.push(Object.assign(turn, died && { died: { at: died.at, line: died.line }, to: died.at }));
+  }
+}
+
+/** Whether the request names the key or a place in its queue, or has changed it. */
+const concerns = (request: Exchange, key: string): boolean =>
+  namesKey(request, key) ||
+  request.keys?.some((named) => named.startsWith(`${key}/`)) === true ||
+  request.changes.some((change) => change.key === key);
+
+/** Call it after the last line, since a change may be recorded after the hold that it granted. */
+export const inferTurns = (lock: FoundLock, processes: readonly string[], evidence: Evidence): void => {
+  const { turns, entries, traffic } = evidence;
+  const { held } = turns;
+  const serverKeys = serverKeysOf(held, lock, entries);
+  const inference = new TurnInference(lock, evidence);
+  const keys = new Set(lock.isQueue ? [] : [...serverKeys.values(), ...entries.all.map(({ key }) => key)]);
+  // A statement of PostgreSQL, or a request about a session, names no key.
+  const hasOneKey = keys.size === 1 && serverKeys.size === held.length;
+  const holdsOf = grouped(held, (hold) => `${hold.process} ${serverKeys.get(hold)}`);
+  for (const process of processes) {
+    const sent = traffic.lockRequestsOf(process, 0, NEVER);
+    for (const key of keys)
+      inference.add({
+        process,
+        key,
+        requests: hasOneKey ? sent : sent.filter((request) => concerns(request, key)),
+        entries: entries.ofKey(key, 0, NEVER).filter(({ owner }) => owner === process),
+        holds: holdsOf.get(`${process} ${key}`) ?? [],
+      });
+  }
+  const { all, ofHold } = inference;
+  for (const hold of held.filter((one) => !ofHold.has(one))) {
+    const turn = { ...hold, key: serverKeys.get(hold) ?? hold.key, isInferred: true } as const;
+    all.push(turn);
+    ofHold.set(hold, turn);
+  }
+  turns.replace(all, ofHold);
+};

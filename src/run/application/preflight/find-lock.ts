@@ -1,0 +1,187 @@
+/**
+ * Finds the lock of an application in the record of its preflight. The lock is the entry that a holder has created before its work, that lasts
+ * through the work, and that the next holder of the same work takes. Two holds must agree, and none may contradict them.
+ */
+
+import type { Entry } from '../../../history/entries.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import type { Change, Exchange } from '../../../history/traffic.ts';
+import type { HeldTurn } from '../../../history/turns.ts';
+import { namesKey } from '../../../model/conversation.ts';
+import type { FoundLock, Tenure } from '../../../model/found-lock.ts';
+import { grouped } from '../../../model/grouped.ts';
+import { namingsIn } from '../../../model/job-lock.ts';
+import { list } from '../../../model/phrases.ts';
+import { belongsToSession, keyInWords, lockNameOf } from '../../../model/postgres-lock.ts';
+import { matchesPattern } from '../../../model/service.ts';
+import { type Millis, millis, type Nanos } from '../../../model/time.ts';
+import { BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
+import { FIRST_COPY, SECOND_COPY } from '../../preflight/preflight-bed.ts';
+import { mayExclude, patternOf } from './lock-discovery.ts';
+
+/** The holds that had a key of one form, such as `order:*`. */
+interface Candidate {
+  readonly sightings: readonly Sighting[];
+}
+
+interface Sighting {
+  readonly hold: HeldTurn;
+  readonly entry: Entry;
+}
+
+export interface SeenLock {
+  readonly lock: FoundLock;
+  /** Its key or its pattern, for a sentence. */
+  readonly name: string;
+  /** The time to live that a holder has left when its work begins. Undefined for a lock of a session, and for one without an expiry. */
+  readonly lease: Millis | undefined;
+  /** When its time to live first ran out under a dead holder. Until that happens, it may be a mere clean-up. */
+  readonly expiredAt: Nanos | undefined;
+  readonly endsWithConnection: boolean;
+}
+
+/** A bug may take the lock from some holders before their work begins. */
+const AGREEING_SHARE = 0.75;
+/** A server reports the time that is left, a moment after the grant. */
+const LEASE_STEP: Millis = 50;
+const MOST_EXACT_KEYS = 16;
+const ID = /[\p{L}\p{N}]*\p{N}[\p{L}\p{N}]*(?:-[\da-f]+\b)*/gu;
+
+const formOf = ({ hold: { asker, key: work }, entry: { key } }: Sighting): string => {
+  const naming = namingsIn([key], { writer: asker, key: work }).find(({ namedBy }) => namedBy === 'key');
+  return (naming ? `${naming.prefix}*${naming.suffix}` : key).replaceAll(ID, '*');
+};
+
+const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] =>
+  [
+    ...entries
+      .ofProcess(hold.process, hold.from, hold.from + RECORDING_LAG)
+      .filter(({ created }) => created.earliestAt <= hold.from + OUTPUT_DELAY),
+    // A watch that begins during a leader's term lists its lock, without the request and perhaps without the owner.
+    ...(hold.died
+      ? [hold.process, ''].flatMap((owner) => entries.ofProcess(owner, hold.to)).filter(({ created }) => !created.exchange)
+      : []),
+  ].map((entry) => ({ hold, entry }));
+
+/** A copy may hold several keys of one form at once. The key of some work is the one that all its holds had, and that is named after it or is newest. */
+const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined => {
+  const chosen = [...grouped(sightings, ({ hold }) => hold.key).values()].map((ofWork) => {
+    const holdsIn = (some: readonly Sighting[]): number => new Set(some.map(({ hold }) => hold)).size;
+    const common = [...grouped(ofWork, ({ entry }) => entry.key).values()].filter((ofKey) => holdsIn(ofKey) === holdsIn(ofWork));
+    const ofKey = common.find((some) => some.some(isNamedAfterWork)) ?? common.at(-1) ?? [];
+    // Of a key's entries, the first stands for all: it may have several fields, or be on several servers.
+    return [...grouped(ofKey, ({ hold }) => hold).values()].flatMap((ofHold) => ofHold.slice(0, 1));
+  });
+  return chosen.every(({ length }) => length > 0) ? chosen.flat() : undefined;
+};
+
+const isNamedAfterWork = ({ hold, entry }: Sighting): boolean => namingsIn([entry.key], { writer: '', key: hold.key }).length > 0;
+
+const keysOf = ({ sightings }: Candidate): Map<string, string> => new Map(sightings.map(({ hold, entry }) => [hold.key, entry.key]));
+
+/** A hold contradicts a key if it began alone and without it: under another copy's entry, or as the successor of a dead holder. */
+const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunState): boolean => {
+  const keys = keysOf(candidate);
+  const agreeing = new Set(candidate.sightings.map(({ hold }) => hold));
+  const others = held.flatMap((hold) => {
+    const key = keys.get(hold.key);
+    const before = held.filter((other) => other.key === hold.key && other.from < hold.from);
+    if (key === undefined || agreeing.has(hold) || before.some(({ to }) => to > hold.from)) return [];
+    const owners = entries.ofKey(key, hold.from).map(({ owner }) => owner);
+    // The watch may have begun late, or anew.
+    const isWatched = candidate.sightings.some(({ entry }) => entries.watchedSince(entry.node, hold.from) < hold.from);
+    if (!isWatched || !before.some((other) => agreeing.has(other)) || owners.includes(undefined)) return [];
+    return [{ contradicts: owners.length > 0 || before.at(-1)?.died !== undefined }];
+  });
+  return agreeing.size >= Math.max(2, AGREEING_SHARE * (agreeing.size + others.length)) && !others.some(({ contradicts }) => contradicts);
+};
+
+/** Whether a rival asked for the key during the hold, and did not get it. */
+const isContested = ({ hold, entry: { key } }: Sighting, { traffic }: RunState): boolean => {
+  const lock = lockNameOf(key);
+  const word = lock && ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : 'advisory');
+  const asks = (request: Exchange): boolean => (word ? request.shape.toLowerCase().includes(word) : namesKey(request, key));
+  const rival = hold.process === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
+  return traffic.lockRequestsOf(rival, hold.from, hold.to).some((request) => asks(request) && request.changes.length === 0);
+};
+
+const firstExpiryOf = ({ created, updates }: Entry): Change | undefined =>
+  created.ephemeral ? undefined : [created, ...updates].find(({ ttl }) => ttl !== undefined);
+
+/** A cache or a status is written without a condition, and belongs to no session. */
+const isTakenAsLock = ({ entry }: Sighting): boolean =>
+  entry.created.ephemeral === true || mayExclude(entry.created.exchange?.shape ?? '', firstExpiryOf(entry) !== undefined);
+
+const tenureOf = ({ sightings }: Candidate): Tenure => {
+  const finished = sightings.filter(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended);
+  if (finished.length === 0 || new Set(sightings.map(({ entry }) => entry)).size < AGREEING_SHARE * sightings.length) return 'term';
+  const isReleased = ({ hold, entry: { ended, to, created } }: Sighting): boolean =>
+    to - hold.to < BUSY_DELAY && (ended?.what === 'deleted' || created.ephemeral === true || to - hold.to < ROUND_TRIP);
+  return finished.filter(isReleased).length >= AGREEING_SHARE * finished.length ? 'work' : 'period';
+};
+
+const median = (values: readonly number[]): number | undefined => values.toSorted((one, other) => one - other)[values.length >> 1];
+
+const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
+  const firstHolds = [...grouped(sightings, ({ entry }) => entry).values()].flatMap((ofEntry) => ofEntry.slice(0, 1));
+  const left = firstHolds.flatMap(({ hold, entry }) => {
+    const { at, ttl } = entry.updates.findLast((update) => update.at < hold.from) ?? firstExpiryOf(entry) ?? entry.created;
+    return ttl === undefined || entry.created.ephemeral ? [] : ttl - Math.max(0, millis(hold.from - at));
+  });
+  const usual = median(left);
+  return usual === undefined ? undefined : Math.max(1, Math.round(usual / LEASE_STEP)) * LEASE_STEP;
+};
+
+/** The weightiest sign comes first. Of nested locks the outer one decides, and of the times in a row the earliest. */
+const signsOf = (candidate: Candidate, run: RunState): number[] => {
+  const { sightings } = candidate;
+  return [
+    Number(sightings.some((sighting) => isContested(sighting, run))),
+    Number(sightings.some(isTakenAsLock)),
+    Number(tenureOf(candidate) === 'work'),
+    Number(sightings.every(isNamedAfterWork)),
+    median(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
+    -(leaseOf(candidate) ?? 0),
+  ];
+};
+
+const describe = (candidate: Candidate, run: RunState): SeenLock => {
+  const { sightings } = candidate;
+  const keys = keysOf(candidate);
+  const serverKeys = [...new Set(keys.values())];
+  const [first = ''] = serverKeys;
+  const row = lockNameOf(first);
+  // The watch of PostgreSQL follows only the locks that it knows by name.
+  const pattern = serverKeys.length === 1 ? keys.size > 1 && first : !row && patternOf(serverKeys);
+  const recurs = (work: string): boolean => run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
+  const requests = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
+  const isQueue =
+    serverKeys.length > 1 &&
+    !sightings.some((sighting) => isContested(sighting, run)) &&
+    2 * [...keys.keys()].filter(recurs).length < keys.size;
+  return {
+    lock: {
+      keys: isQueue ? [] : [...keys].filter(([work]) => !pattern || recurs(work)).slice(0, MOST_EXACT_KEYS),
+      ...(pattern && { pattern }),
+      acquires: [...new Set(requests.map(({ shape }) => shape))],
+      tenure: tenureOf(candidate),
+      ...(isQueue && { isQueue }),
+    },
+    name: pattern || list(serverKeys.map(keyInWords)),
+    lease: leaseOf(candidate),
+    expiredAt: sightings.find(({ hold, entry }) => hold.died && entry.ended?.what === 'expired' && firstExpiryOf(entry))?.entry.to,
+    endsWithConnection: row !== undefined && belongsToSession(row),
+  };
+};
+
+/** `pattern`: the keys that the user has named. */
+export const findLock = (run: RunState, pattern = '*'): SeenLock | undefined => {
+  const seen = run.turns.held.flatMap((hold) => sightingsOf(hold, run)).filter(({ entry }) => matchesPattern(pattern, entry.key));
+  const [best] = [...grouped(seen, formOf).values()]
+    .map((all): Candidate => ({ sightings: withOneKeyEach(all) ?? [] }))
+    .filter((candidate) => isConfirmed(candidate, run))
+    .filter(({ sightings }) => sightings.some((sighting) => isTakenAsLock(sighting) || isContested(sighting, run)))
+    .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
+    .toSorted((one, other) => other.signs.map((sign, index) => sign - (one.signs[index] ?? 0)).find(Boolean) ?? 0);
+  return best && describe(best.candidate, run);
+};
