@@ -94,3 +94,18 @@ it('stays down until the last of several faults is healed, and delivers nothing 
     socket.destroy();
   });
 });
+
+it('switches its toxics while a receiver takes no more data', async () => {
+  await on(async (link, cluster) => {
+    const slow = await link.add({ name: 'slow', type: 'latency', direction: 'downstream', attributes: { latency: 1, jitter: 0 } });
+    // More than the sockets hold.
+    await redisOf(cluster.node('redis-1')).call('SETRANGE', 'large', String(16 * 1_024 * 1_024), 'x');
+    const socket = await client(link, 'paused');
+    socket.pause().write('GET large\r\n');
+    await pause(SENT);
+    await link.remove(await link.add(outage('downstream')));
+    await link.remove(slow);
+    expect(await link.toxics()).toEqual([]);
+    socket.destroy();
+  });
+});

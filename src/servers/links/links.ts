@@ -1,5 +1,5 @@
 /** Links between contenders and servers, and between servers. Each is a proxy of Toxiproxy, on which faults put toxics. */
-import type { Proxy as ToxiproxyProxy, Toxic as ToxiproxyToxic } from 'toxiproxy-node-client';
+import type { ICreateToxicBody, Proxy as ToxiproxyProxy, Toxic as ToxiproxyToxic } from 'toxiproxy-node-client';
 import { until } from '../../model/deadline.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { isContenderName } from '../../model/scenario.ts';
@@ -7,6 +7,7 @@ import type { Millis } from '../../model/time.ts';
 import type { Address, Endpoint } from '../../model/topology.ts';
 import { CONTROL_PORT, type LinkPlan, type NamespacePlan } from '../runtime/plan.ts';
 import type { Runtime } from '../runtime/runtime.ts';
+import { addBuffer, isBuffer } from './buffer-toxic.ts';
 import { closesLate, type Direction, isDown, isOutageToxicName, type ListedToxic, Outage } from './outage.ts';
 import { answerTo, toxiproxyAt } from './toxiproxy.ts';
 
@@ -94,9 +95,21 @@ export class Link {
     const name = idle?.name ?? this.#freeName(toxic.name);
     this.#wanted.set(name, toxic);
     const body = { name, type, stream, toxicity: 1, attributes };
-    if (idle) await answerTo(`changing ${type} on ${this.name}`, idle.update(body));
-    else this.#placed.set(name, await answerTo(`adding ${type} to ${this.name}`, this.#proxy.addToxic(body)));
+    if (type === 'latency') await answerTo(`changing ${type} on ${this.name}`, (idle ?? (await this.#placeIdleLatency(body))).update(body));
+    else await this.#place(body);
     return name;
+  }
+
+  async #place(body: ICreateToxicBody<unknown>): Promise<ToxiproxyToxic<unknown>> {
+    const placed = await answerTo(`adding ${body.type} to ${this.name}`, this.#proxy.addToxic(body));
+    this.#placed.set(body.name, placed);
+    return placed;
+  }
+
+  async #placeIdleLatency(body: ICreateToxicBody<unknown>): Promise<ToxiproxyToxic<unknown>> {
+    const placed = await this.#place({ ...body, attributes: NO_DELAY });
+    await addBuffer(this.#proxy, body.stream);
+    return placed;
   }
 
   #freeName(wanted: string): string {
@@ -159,7 +172,7 @@ export class Link {
     const { toxics } = await this.#state();
     const works = ({ type, direction }: OutageToxic): boolean => (type === 'outage' ? isDown : closesLate)(direction, toxics);
     const ofOutage = [...this.#wanted].filter(([, toxic]) => isOutageToxic(toxic) && works(toxic)).map(([name]) => name);
-    const ordinary = toxics.filter((toxic) => !isOutageToxicName(toxic) && !this.#isIdle(toxic));
+    const ordinary = toxics.filter((toxic) => !isOutageToxicName(toxic) && !isBuffer(toxic) && !this.#isIdle(toxic));
     return [...ordinary.map(({ name }) => name), ...ofOutage];
   }
 

@@ -7,6 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ICreateToxicBody, Proxy as ToxiproxyProxy, Toxic as ToxiproxyToxic } from 'toxiproxy-node-client';
 import type { Millis } from '../../model/time.ts';
+import { addBuffer } from './buffer-toxic.ts';
 import { answerTo } from './toxiproxy.ts';
 
 /** Longer than any run. Switching the toxic off delivers the data that it held. */
@@ -93,6 +94,7 @@ export class Outage {
       this.#toxics.set(body.name, await answerTo(`adding ${body.name} on ${this.#proxy.name}`, this.#proxy.addToxic(body)));
       this.#confirmed.set(body.name, body);
     }
+    for (const stream of DIRECTIONS) await addBuffer(this.#proxy, stream);
   }
 
   /** `wanted` is called when earlier changes are done. */

@@ -14,6 +14,8 @@ export interface Piece<Message> {
 export interface LaneOptions<Message> {
   readonly from: Socket;
   readonly to: Socket;
+  /** The lane reads on until so many bytes wait for the receiver. Default: the socket's high-water mark. */
+  readonly readAhead?: number;
   readonly isHeld: (piece: Piece<Message>) => boolean;
   readonly onPass: (piece: Piece<Message>) => void;
   /** Called before the pieces that have passed are sent. */
@@ -39,7 +41,7 @@ export class Lane<Message> {
   }
 
   pass(): void {
-    const { from, to, isHeld, onPass, beforeSend } = this.#options;
+    const { from, to, readAhead = 0, isHeld, onPass, beforeSend } = this.#options;
     const firstHeld = this.#pieces.findIndex(isHeld);
     const passing = this.#pieces.splice(0, firstHeld < 0 ? this.#pieces.length : firstHeld);
     if (passing.length > 0 && !to.destroyed) {
@@ -48,7 +50,7 @@ export class Lane<Message> {
       this.#send(passing);
     }
     const held = this.#pieces.reduce((sum, { bytes }) => sum + bytes.length, 0);
-    if (held > MOST_HELD || to.writableNeedDrain) from.pause();
+    if (held > MOST_HELD || (to.writableNeedDrain && to.writableLength >= readAhead)) from.pause();
     else if (from.isPaused()) from.resume();
   }
 

@@ -12,6 +12,8 @@ type Side = 'client' | 'server';
 type ConnectionName = Pick<ConnectionContext, 'by' | 'node' | 'connection'>;
 
 const NO_BYTES = Buffer.alloc(0);
+/** Toxiproxy cannot change a toxic while its data is not read. So the tap reads so many bytes for a contender that is paused. */
+const READ_AHEAD = 64 * 1_024 * 1_024;
 
 /** What a connection asks and tells the traps. */
 export interface ConnectionTraps {
@@ -62,7 +64,7 @@ export class TappedConnection {
         to: server,
         onPass: (piece) => this.#passRequest(piece),
       }),
-      server: new Lane<Reply>({ ...shared, from: server, to: client, onPass: (piece) => this.#passReply(piece) }),
+      server: new Lane<Reply>({ ...shared, from: server, to: client, readAhead: READ_AHEAD, onPass: (piece) => this.#passReply(piece) }),
     };
     const context: ConnectionContext = {
       ...name,
@@ -136,7 +138,8 @@ export class TappedConnection {
       return;
     }
     const bytes = this.#reads[side] ? this.#protocol.unread(side) : NO_BYTES;
-    this.#lanes[side].add({ bytes, message: undefined, end });
+    // Toxiproxy passes a reset on as a close anyway. After a close, the tap still reads the replies that are on their way.
+    this.#lanes[side].add({ bytes, message: undefined, end: side === 'client' ? 'close' : end });
     if (side === 'client') this.#recordClosed();
     this.pass();
   }
