@@ -49,6 +49,34 @@ it('has the options of `run`, as a command line would give them', () => {
   });
 });
 
+it.each([
+  ['env:\n  PORT: {listen} # free\n  HOSTS: ["a"]\n  EMPTY: ""', { flags: { env: { PORT: '{listen}', HOSTS: '["a"]', EMPTY: '' } } }],
+  ['command: [app, --port, {listen}]', { command: ['app', '--port', '{listen}'] }],
+  ['call-answer: {"status": "paid", "n": 1}', { flags: { callAnswer: '{"status": "paid", "n": 1}' } }],
+  ...['\n  PATH:', `\n  PATH: \${PATH}`, ' [PATH=$PATH]', ' {PATH}'].map((form): [string, object] => [
+    `env:${form}`,
+    { flags: { env: { PATH: process.env['PATH'] } } },
+  ]),
+])('reads %j as it is meant', (text, configuration) => {
+  writeFileSync('redlock-chaos.yaml', text);
+  expect(read()).toMatchObject(configuration);
+});
+
+it.each(['env:\n  URL: {work}/v1', 'command: [app, --port={listen}]', 'env:\n  A:\n    b: c', 'call-answer:\n  status: paid'])(
+  'asks for quotes in %j',
+  (text) => {
+    writeFileSync('redlock-chaos.yaml', text);
+    expect(read).toThrow(expect.objectContaining({ sentence: expect.stringMatching(/line \d.* in quotes/) }));
+  },
+);
+
+it('may end in .yml, unless both files exist', () => {
+  writeFileSync('redlock-chaos.yml', 'jobs: 2');
+  expect(read().flags).toEqual({ jobs: 2 });
+  writeFileSync('redlock-chaos.yaml', '');
+  expect(read).toThrow('both exist');
+});
+
 it('may stand in package.json, but not in both', () => {
   writeFileSync('package.json', JSON.stringify({ name: 'shop', 'redlock-chaos': { command: ['sh', '-c', 'x y'], jobs: 2, yes: true } }));
   expect(read()).toEqual({ command: ['sh', '-c', 'x y'], flags: { jobs: 2, yes: true } });

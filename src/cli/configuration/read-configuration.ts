@@ -18,8 +18,9 @@ import { readJson } from '../stored-runs/read-document.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { type TestFlags, testOptions } from '../test-options.ts';
 import { logSourcesIn } from './log-sources.ts';
+import { restoreTexts } from './written-values.ts';
 
-const FILE = 'redlock-chaos.yaml';
+export const CONFIGURATION_FILES = ['redlock-chaos.yaml', 'redlock-chaos.yml'];
 const PACKAGE = 'package.json';
 const KEY = 'redlock-chaos';
 /** The program of a custom lock, which stands behind `--` on the command line. */
@@ -44,20 +45,23 @@ interface Entry {
   readonly place: string;
 }
 
-const entriesOfFile = (): Entry[] => {
-  const lines = new LineCounter();
+const entriesOfFile = (file: string): Entry[] => {
+  const [source, lines] = [readSaved(file), new LineCounter()];
   // Every value is the text that a command line would have.
-  const document = parseDocument(readSaved(FILE), { schema: 'failsafe', lineCounter: lines, logLevel: 'error' });
+  const document = parseDocument(source, { schema: 'failsafe', lineCounter: lines, logLevel: 'error' });
   const [problem] = [...document.errors, ...document.warnings];
-  if (problem) throw unreadable(FILE, problem);
+  if (problem && /(?<!["'].*)\{[\w.-]+\}/.test(source.split('\n')[lines.linePos(problem.pos[0]).line - 1] ?? ''))
+    throw new UsageError(unreadable(file, problem).message, { hint: 'Put a value with a placeholder in quotes.', cause: problem });
+  if (problem) throw unreadable(file, problem);
   const { contents } = document;
   if (contents === null) return [];
-  if (!isMap(contents)) throw new UsageError(`${FILE}: not a list of options`, { hint: 'Write one on each line, such as `on: sentinel`.' });
+  if (!isMap(contents)) throw new UsageError(`${file}: not a list of options`, { hint: 'Write one on each line, such as `on: sentinel`.' });
+  restoreTexts(document, source);
   const values = document.toJS() as Readonly<Record<string, unknown>>;
   return contents.items.map(({ key }) => {
     const name = String(key);
     const line = isScalar(key) && key.range ? lines.linePos(key.range[0]).line : 1;
-    return { name, value: values[name], place: `${FILE}, line ${line}` };
+    return { name, value: values[name], place: `${file}, line ${line}` };
   });
 };
 
@@ -71,22 +75,34 @@ const entriesOfPackage = (): Entry[] => {
 
 const readEntries = (): Entry[] => {
   const ofPackage = existsSync(PACKAGE) ? entriesOfPackage() : [];
-  if (!existsSync(FILE)) return ofPackage;
+  const [file, second] = CONFIGURATION_FILES.filter(existsSync);
+  if (file === undefined) return ofPackage;
+  if (second !== undefined) throw new UsageError(`${file} and ${second} both exist`, { hint: 'Remove one of them.' });
   if (ofPackage.length > 0)
-    throw new UsageError(`${FILE} and the key ${KEY} in ${PACKAGE} both have options`, { hint: 'Remove one of them.' });
-  return entriesOfFile();
+    throw new UsageError(`${file} and the key ${KEY} in ${PACKAGE} both have options`, { hint: 'Remove one of them.' });
+  return entriesOfFile(file);
 };
+
+const textOf = (name: string, value: unknown): string => {
+  if ([value].flat().some(isRecord)) throw new UsageError(`${name}: it takes text, not a map`, { hint: 'Put the value in quotes.' });
+  return String(value ?? '');
+};
+
+/** As in a compose file, a variable whose value refers to itself is taken from the environment. */
+const withoutSelfReference = (text: string): string => text.replace(/^(\w+)=\$(?:\1|\{\1\})$/, '$1');
 
 /** A list is an option that is repeated, and a map one that takes `name=value`. */
 const textsOf = (name: string, value: unknown): string[] => {
   if (Array.isArray(value)) return value.flatMap((one) => textsOf(name, one));
-  if (!isRecord(value)) return [String(value ?? '')];
-  return Object.entries(value).map(([key, one]) => `${key}${name === 'accept' ? ': ' : '='}${one}`);
+  if (!isRecord(value) || name === 'call-answer') return [textOf(`--${name}`, value)];
+  return Object.entries(value).map(([key, one]) =>
+    one === null ? key : `${key}${name === 'accept' ? ': ' : '='}${textOf(`--${name} ${key}`, one)}`,
+  );
 };
 
 /** Undefined for `false`. @throws UsageError if the option does not take the value */
 const parsedValue = (option: Option, { name, value }: Entry): unknown => {
-  const texts = textsOf(name, value);
+  const texts = textsOf(name, value).map((one) => (name === 'env' ? withoutSelfReference(one) : one));
   const [text = ''] = texts;
   if (!option.required && /^(?:true|false)$/i.test(text)) return text.toLowerCase() === 'true' || undefined;
   if (!option.required && !option.optional) throw new UsageError(`--${name} ${text}: neither true nor false`);
@@ -106,11 +122,7 @@ const checkNames = ({ scenario = [], lock = [], expect, threshold = [] }: Partia
 };
 
 const commandOf = (value: unknown): readonly string[] => {
-  const words = Array.isArray(value)
-    ? value.map(String)
-    : String(value ?? '')
-        .trim()
-        .split(/\s+/);
+  const words = Array.isArray(value) ? value.map((word) => textOf(COMMAND, word)) : textOf(COMMAND, value).trim().split(/\s+/);
   if (!Array.isArray(value) && /["'\\]/.test(String(value)))
     throw new UsageError(`${COMMAND}: quotes are not read here`, { hint: 'Write a list of words: [python, worker.py].' });
   if (!words[0]) throw new UsageError(`${COMMAND}: it names no program`, { hint: 'Such as `command: python worker.py`.' });

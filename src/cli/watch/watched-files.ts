@@ -4,10 +4,9 @@ import { basename, dirname, extname, relative, resolve } from 'node:path';
 import { watch } from 'chokidar';
 import type { Millis } from '../../model/time.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
 import { isModule } from '../options.ts';
 import type { RunFlags } from '../run-flags.ts';
-
-const CONFIGURATION = 'redlock-chaos.yaml';
 
 /** They import each other. */
 const JAVASCRIPT = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts', '.jsx', '.tsx'];
@@ -34,7 +33,7 @@ export interface WatchedFiles {
   readonly endings: readonly string[];
 }
 
-export const isConfiguration = (file: string): boolean => basename(file) === CONFIGURATION;
+export const isConfiguration = (file: string): boolean => CONFIGURATION_FILES.includes(basename(file));
 
 const isSource = (file: string): boolean => SOURCES.includes(extname(file));
 
@@ -54,7 +53,7 @@ export const filesToWatch = (
   const script = ofCommand.find(isSource);
   const program = script ?? ofCommand.find((file) => extname(file) === '');
   const ofLock = [...(program === undefined ? [] : [program]), ...filesIn(lock.filter(isModule))];
-  const others = [...scenario.filter(isScenarioFile), CONFIGURATION].map((file) => resolve(cwd, file)).filter(existsSync);
+  const others = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES].map((file) => resolve(cwd, file)).filter(existsSync);
   const sources = ofLock.filter(isSource);
   const namesNoSource = command.length > 0 && script === undefined;
   const endings = new Set(namesNoSource ? SOURCES : sources.map((file) => extname(file)));
