@@ -27,6 +27,7 @@ export interface Observation {
   readonly calls: readonly SeenCall[];
   /** A client of the work address did not speak plain HTTP/1. */
   readonly hasForeignClient: boolean;
+  readonly hasUnencodedKey?: boolean;
   /** How `--load` ended last. */
   readonly loadOutcome: string | undefined;
 }
@@ -50,8 +51,18 @@ const seenInWords = ({ hasRequests, kinds, lines, calls, loadOutcome }: Observat
 const quoted = (messages: readonly string[] = []): string => list(messages.map((message) => `'${message}'`));
 
 /** The most specific reason first. */
-const reasonOf = ({ options, namesWork, variable, hasRequests, log, calls, hasForeignClient }: Observation): readonly [string, string] => {
+const reasonOf = ({
+  options,
+  namesWork,
+  variable,
+  hasRequests,
+  log,
+  calls,
+  hasForeignClient,
+  hasUnencodedKey,
+}: Observation): readonly [string, string] => {
   const load = options.load === undefined ? ` ${LOAD_HINT}` : '';
+  if (hasUnencodedKey) return ['its call to the work address has a space or a non-ASCII character in its URL', 'Percent-encode the key.'];
   if (hasForeignClient) return ['its client does not speak plain HTTP/1 to the work address', 'HTTPS and gRPC are not supported there.'];
   if (options.call !== undefined && calls.length > 0)
     return [

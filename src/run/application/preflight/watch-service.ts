@@ -105,6 +105,7 @@ const observationOf = (context: ServiceContext, { uses, log }: Sighting, output:
     log,
     calls: [...bed.work.seen.values()],
     hasForeignClient: bed.work.hasForeignClient,
+    hasUnencodedKey: bed.work.hasUnencodedKey,
     loadOutcome: options.load === undefined ? undefined : bed.lastLineOf(FIRST_COPY),
   };
 };

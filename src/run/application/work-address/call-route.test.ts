@@ -6,8 +6,14 @@ const call = (line: string, more: Partial<ApiRequest> = {}): ApiRequest => {
   return { method, path, query: new URLSearchParams(query), headers: {}, body: '', ...more };
 };
 
-it('takes the path of any call for its key', () => {
-  expect(['GET /jobs/7?at=1', 'POST /backup/', 'GET /'].map((line) => routeOf({})(call(line)))).toEqual(['jobs/7', 'backup', 'work']);
+it('takes the path and query of any call for its key', () => {
+  expect(['GET /jobs/7?at=1', 'POST /backup/', 'GET /'].map((line) => routeOf({})(call(line)))).toEqual(['jobs/7?at=1', 'backup', 'work']);
+});
+
+it.each([{}, { call: '/{key}' }])('keeps long keys apart: %j', (options) => {
+  const [one, other] = [1, 2].map((end) => routeOf(options)(call(`GET /${'x'.repeat(300)}${end}`)));
+  expect(one).toHaveLength(200);
+  expect(one).not.toBe(other);
 });
 
 it('takes only the named route for a hold', () => {

@@ -1,4 +1,5 @@
 /** Decides which calls to the work address are holds, and of which key: `--call` and `--call-key`. */
+import { createHash } from 'node:crypto';
 import { parseObject } from '../../../history/parse-object.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { isRecord } from '../../../model/is-record.ts';
@@ -19,9 +20,16 @@ export type KeyOfCall = (call: ApiRequest) => string | undefined;
 
 const KEY = '{key}';
 const LONGEST_KEY = 200;
+const DIGEST_LENGTH = 12;
 const FIELDS_SHOWN = 8;
 
 const withoutOuterSlashes = (path: string): string => path.replace(/^\/+|\/+$/g, '');
+
+/** A long key ends in a digest, so that different keys stay different. */
+const shortened = (key: string): string =>
+  key.length <= LONGEST_KEY
+    ? key
+    : `${key.slice(0, LONGEST_KEY - DIGEST_LENGTH - 1)}~${createHash('sha256').update(key).digest('hex').slice(0, DIGEST_LENGTH)}`;
 
 /** A body is JSON or a form. */
 const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>> => {
@@ -46,9 +54,10 @@ const patternOf = (path: string): RegExp => {
   return new RegExp(`^${pattern.join('')}$`);
 };
 
-/** Without `--call`, every call is a hold, and its path is the key. @throws UsageError for options that cannot be read */
+/** Without `--call`, every call is a hold, and its path and query are the key. @throws UsageError for options that cannot be read */
 export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => {
-  if (route === undefined) return ({ path }) => withoutOuterSlashes(path).slice(0, LONGEST_KEY) || 'work';
+  if (route === undefined)
+    return ({ path, query }) => shortened(`${withoutOuterSlashes(path) || 'work'}${query.size > 0 ? `?${query}` : ''}`);
   const [, method, path] = /^(?:([a-z]+)\s+)?(\/[^\s?]*)$/i.exec(route.trim()) ?? [];
   if (path === undefined) throw new UsageError(`--call ${route}: not a route`, { hint: "Such as --call 'POST /orders/{key}/charge'." });
   if (callKey !== undefined && !/^(?:body|query|header)\.\S+$/.test(callKey))
@@ -58,7 +67,9 @@ export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => 
   const pattern = patternOf(path);
   return (call) => {
     const match = method === undefined || method.toUpperCase() === call.method ? pattern.exec(withoutOuterSlashes(call.path)) : null;
-    return match ? (callKey === undefined ? (match[1] ?? (match[0] || 'work')) : fieldOf(call, callKey))?.slice(0, LONGEST_KEY) : undefined;
+    if (!match) return undefined;
+    const key = callKey === undefined ? (match[1] ?? (match[0] || 'work')) : fieldOf(call, callKey);
+    return key && shortened(key);
   };
 };
 

@@ -8,6 +8,8 @@ import { type ApiRequest, type SeenCall, seenCallOf } from './call-route.ts';
 /** A longer body is cut off, and so names no key. */
 const LONGEST_BODY = 1 << 20;
 const ROUTES_KEPT = 6;
+/** A request line whose target has a space, or a byte that is no printable ASCII. */
+const UNENCODED_TARGET = /^[A-Z]+ \/[!-~]*[^!-~\r\n].* HTTP\/1\.[01]\r\n/;
 
 export interface Call extends ApiRequest {
   readonly copy: string;
@@ -51,6 +53,8 @@ export class WorkAddresses implements Disposable {
   readonly seen = new Map<string, SeenCall>();
   /** A client has spoken something other than HTTP/1, such as TLS. */
   hasForeignClient = false;
+  /** A client has sent a key that needs percent-encoding. */
+  hasUnencodedKey = false;
 
   async open(copies: readonly string[]): Promise<void> {
     await Promise.all(copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')));
@@ -66,8 +70,9 @@ export class WorkAddresses implements Disposable {
       });
       request.once('end', () => this.#called(callOf(copy, request, body, response)));
     });
-    server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
+    server.on('clientError', (error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket) => {
+      if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) this.hasUnencodedKey = true;
+      else this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
       socket.destroy();
     });
     this.#servers.set(copy, server);
