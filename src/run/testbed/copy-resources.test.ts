@@ -1,4 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
 import { CopyResources } from './copy-resources.ts';
 
@@ -15,8 +16,11 @@ it('gives each copy its own ports and an empty folder, and removes the folder', 
   expect(Object.keys(first)).toEqual(['folder', 'listen', 'listen3']);
   expect(new Set([first, second].flatMap(Object.values)).size).toBe(6);
   expect(readdirSync(folder)).toEqual([]);
+  expect(folder.length, 'a Unix socket must fit in it').toBeLessThan(40);
+  const target = realpathSync(folder);
   resources[Symbol.dispose]();
-  expect(existsSync(folder)).toBe(false);
+  expect(existsSync(target)).toBe(false);
+  expect(lstatSync(dirname(folder), { throwIfNoEntry: false })).toBeUndefined();
 });
 
 it.each([

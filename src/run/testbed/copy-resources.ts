@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { isFreePort, namesIn, scriptsOf, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
 import type { CopyAssignment, CustomLock, Templates } from '../../model/custom-lock.ts';
 import { InfrastructureError } from '../../model/errors.ts';
+import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { checkFreePorts } from './placeholder-checks.ts';
 
@@ -37,6 +38,8 @@ export class CopyResources implements Disposable {
   readonly #names: readonly string[];
   /** Files may have secrets, so they are in no run folder. */
   readonly #folder: string;
+  /** The same folder, as the copies are told it. */
+  readonly #shortPath: string;
   readonly #ports: number[] = [];
   /** Root's program may change to another user. That user may enter these folders, and cannot list or guess their names. */
   readonly #isShared = process.getuid?.() === 0;
@@ -50,6 +53,7 @@ export class CopyResources implements Disposable {
     this.needsLocalhost = ofProgram.some((name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')));
     this.#names = [...new Set([...ofProgram, ...namesIn(scriptsOf(source))])];
     this.#folder = makeTempFolder(project);
+    this.#shortPath = this.#names.includes('folder') ? makeShortPath(this.#folder) : this.#folder;
     if (this.#isShared) chmodSync(this.#folder, 0o711);
   }
 
@@ -61,7 +65,7 @@ export class CopyResources implements Disposable {
 
   /** The name is short, since the path of a Unix socket in it may have only 107 bytes. */
   #makeFolder(copy: string, sharedMode: number): string {
-    const path = join(this.#folder, `${copy}-${randomUUID().slice(-8)}`);
+    const path = join(this.#shortPath, `${copy}-${randomUUID().slice(-8)}`);
     mkdirSync(path);
     chmodSync(path, this.#isShared ? sharedMode : 0o700);
     return path;
@@ -81,6 +85,7 @@ export class CopyResources implements Disposable {
 
   [Symbol.dispose](): void {
     for (const port of this.#ports) reserved.delete(port);
+    removeShortPath(this.#folder);
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }

@@ -8,6 +8,7 @@ import { type OwnerMark, ownerState, pidOf, readMark } from './owner.ts';
 import { endFamily, marksOf } from './process-family.ts';
 import { kill, processTable } from './process-table.ts';
 import type { Runtime } from './runtime.ts';
+import { removeShortPath } from './short-path.ts';
 import { listTempFolders } from './temp-folder.ts';
 
 const GONE_LIMIT: Millis = 5_000;
@@ -57,7 +58,14 @@ const contenders = (): Leftover[] =>
     return mark ? [{ ...mark, kept: false, remove }] : [];
   });
 
-const folders = (): Leftover[] => listTempFolders().map(({ path, ...found }) => ({ ...found, remove: () => removeFolder(path) }));
+const folders = (): Leftover[] =>
+  listTempFolders().map(({ path, ...found }) => ({
+    ...found,
+    remove: () => {
+      removeShortPath(path);
+      return removeFolder(path);
+    },
+  }));
 
 const inEngine = async (): Promise<Leftover[]> => {
   const docker = await connectEngine();
