@@ -55,6 +55,10 @@ const timesIn = (text: string, now: number): StoredTime[] =>
     ...[...text.matchAll(ISO_TIME)].map(([time, fraction]) => ({ ahead: Date.parse(time) - now, isWholeSeconds: fraction === undefined })),
   ].filter(({ ahead }) => Math.abs(ahead) <= FURTHEST);
 
+/** The parts of a field that `decodeLock` reads as times. */
+export const timeTextsIn = (field: unknown, now: number): string[] =>
+  [UNIX_TIME, ISO_TIME].flatMap((pattern) => textOf(field).match(pattern) ?? []).filter((text) => timesIn(text, now).length > 0);
+
 /** Whole seconds may have been rounded up. */
 export const certainlyAhead = ({ ahead, isWholeSeconds }: StoredTime): Millis => ahead - (isWholeSeconds ? 1_000 : 0);
 

@@ -47,6 +47,8 @@ export const postgresClients: ClientSupport = {
       PGUSER: 'postgres',
       PGDATABASE: 'postgres',
       PGSSLMODE: 'disable',
+      // With a Kerberos ticket, libpq would encrypt despite that, and the tap could not read the connection.
+      PGGSSENCMODE: 'disable',
     };
     return { nodes: nodes.map((node) => urlOf(node.address)), url, sentinels: [], variables };
   },

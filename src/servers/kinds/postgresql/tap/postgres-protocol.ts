@@ -36,6 +36,7 @@ interface Pending extends SentStatement {
 const READY = 'ready';
 
 const [CANCEL_CODE, SSL_CODE, GSS_CODE] = [80_877_102, 80_877_103, 80_877_104];
+const PREPARE = 'prepare';
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
 const DISCONNECT: Statement = { ...protocolStep('disconnect'), mayRelease: true };
@@ -113,8 +114,9 @@ export class PostgresProtocol implements Protocol {
         this.#begin(this.#portals.get(first) ?? UNKNOWN, false, message);
         break;
       case 'S':
-        if (this.#parsed) this.#begin(protocolStep('prepare', `prepare ${this.#parsed.sql}`), true);
-        else this.#queue.push(READY);
+      case 'H':
+        if (this.#parsed) this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), type === 'S');
+        else if (type === 'S') this.#queue.push(READY);
         break;
       case 'Q':
         this.#begin(this.#options.describe(first), true, message);
@@ -191,6 +193,8 @@ export class PostgresProtocol implements Protocol {
     else if (type === 'K') this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
     else if (type === 'A') this.#emitReply({ text: 'notification' });
     else if (!pending || pending.substitute) return;
+    // After a Flush, no ReadyForQuery follows ParseComplete.
+    else if (type === '1' && pending.statement.shape === PREPARE && !pending.endsWhenReady) this.#answer(pending, { text: 'OK' });
     else if (type === 'D' && pending.statement.shape.includes('advisory')) pending.answer ??= booleanIn(message);
     // The server ignores a Sync while it reads the data of a COPY.
     else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) this.#queue.splice(1, 1);

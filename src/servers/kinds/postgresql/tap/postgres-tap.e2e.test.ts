@@ -1,4 +1,5 @@
 /** The tap on a real PostgreSQL: each change has its statement, and each provoked error leaves the state that the real one does. */
+import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import type { PostgresError } from '../../../../model/trap.ts';
 import { newClient } from '../client.ts';
@@ -101,3 +102,30 @@ it.each(SERVERS.flatMap((on) => ['simple', 'extended'].map((queryMode) => ({ on,
       expect(await provoke(write, 'terminated-backend')).toBe('57P01');
     }),
 );
+
+it('pairs a Parse that is only flushed, as by asyncpg, with its reply', () =>
+  withTappedPostgres({ key: LEASE, tables }, async (postgres) => {
+    const { connection } = await connect(postgres, 'c1');
+    for (const [text, answer] of [
+      ['select from leases', 'parseComplete'],
+      ['select from gone', 'errorMessage'],
+    ] as const) {
+      connection.removeAllListeners(answer);
+      connection.parse({ name: '', text, types: [] }, false);
+      connection.flush();
+      await once(connection, answer);
+    }
+    connection.sync();
+    await once(connection, 'readyForQuery');
+    expect(
+      postgres
+        .lines()
+        .filter(({ type }) => type === 'request' || type === 'reply')
+        .slice(2),
+    ).toMatchObject([
+      { id: 2, text: 'prepare select from leases' },
+      { request: 2, text: 'OK' },
+      { id: 3, text: 'prepare select from gone' },
+      { request: 3, error: true },
+    ]);
+  }));

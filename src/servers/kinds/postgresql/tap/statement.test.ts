@@ -26,3 +26,13 @@ it.each([
 
 it('offers no serialization failure to a transaction without a table', () =>
   expect(errorsFor(describeStatement('commit'), 'open', false)).toEqual(['terminated-backend']));
+
+it.each(["select 'O\\'Brien', 'from secret'", "select E'a'\n'b\\'c', 'secret(1)'"])('hides what may be a value in %j', (sql) =>
+  expect(JSON.stringify(describeStatement(sql))).not.toMatch(/secret|Brien/i),
+);
+
+it('keeps the traits of a statement whose end is hidden', () =>
+  expect(describeStatement("select from t where a like $1 escape '\\' for update")).toMatchObject({
+    sql: 'select from t where a like $1 escape ? …',
+    writes: true,
+  }));

@@ -48,11 +48,22 @@ const endOfComment = (sql: string, from: number): number => {
   return sql.length;
 };
 
-export const withoutValues = (sql: string): string => {
+/**
+ * In a plain string, `\'` usually ends it. It does not with `standard_conforming_strings=off`, or in the continuation of an `E'…'`. So the text
+ * after it may be a value.
+ */
+const UNCERTAIN_END = /^[nN]?'.*\\'/s;
+
+/** `hidesUncertain`: the text ends at a string whose end is uncertain. */
+export const withoutValues = (sql: string, hidesUncertain = true): string => {
   let [text, at] = ['', 0];
   for (let token = TOKEN.exec(sql); token; token = TOKEN.exec(sql)) {
     text += sql.slice(at, token.index) + (token.groups?.['name'] ?? (token.groups?.['comment'] ? ' ' : '?'));
     if (token[0] === '/*') TOKEN.lastIndex = endOfComment(sql, TOKEN.lastIndex);
+    if (hidesUncertain && UNCERTAIN_END.test(token[0]) && TOKEN.lastIndex < sql.length) {
+      text += ' …';
+      TOKEN.lastIndex = sql.length;
+    }
     at = TOKEN.lastIndex;
   }
   return (text + sql.slice(at)).replaceAll(/\s+/g, ' ').replaceAll(/^ | ?;? ?$/g, '');
@@ -81,7 +92,9 @@ const digestOf = (sql: string): string =>
 /** A simple query may have several statements. It is named after the first that does work. */
 export const describeStatement = (source: string): Statement => {
   const sql = withoutValues(source);
-  const parts = sql.toLowerCase().split(/ ?; ?/);
+  // The traits show no text, so they may come from the hidden part too.
+  const isShown = (word: string | undefined): boolean => word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
+  const parts = (sql.endsWith('…') ? withoutValues(source, false) : sql).toLowerCase().split(/ ?; ?/);
   const working = parts.filter((part) => kindOf(part) === 'work');
   const [work, main = ''] = [working.join('; '), working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0]];
   const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
@@ -90,7 +103,7 @@ export const describeStatement = (source: string): Statement => {
   const [writes, unlocks] = [WRITE.test(work), work.includes('pg_advisory_unlock')];
   return {
     sql,
-    shape: work ? [verb, subject, digestOf(work)].filter(Boolean).join(' ') : verb,
+    shape: work ? [...[verb, subject].filter(isShown), digestOf(work)].join(' ') : verb,
     kind: kindOf(main),
     namesTable: table !== undefined,
     writes,
