@@ -1,7 +1,7 @@
 /** Loads a custom lock: a program behind `--`, or a module as `--lock ./lock.mjs`. A preflight finds out its traits. */
 
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -16,6 +16,7 @@ import { modeFor } from '../../run/testbed/deployment.ts';
 import { environmentOfPrograms } from '../../run/testbed/environment.ts';
 import { nearMisses } from '../../run/testbed/placeholder-checks.ts';
 import type { TestbedPool } from '../../run/testbed/testbed-pool.ts';
+import { START_DIRECTLY } from '../../run/testbed/unreached-copy.ts';
 import { externalServersOf, serverNamesOf, type UsersServers } from '../../run/testbed/users-servers.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
@@ -65,6 +66,11 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
 
 /** A path, or a name on the PATH. */
 const checkProgram = (program: string): void => {
+  // The first kill would show this too, but only after containers were started that the test cannot remove.
+  if (/^docker(?:-compose)?$/.test(basename(program)))
+    throw new UsageError(`${program}: a container is a child of the Docker daemon, so no pause or kill would reach it`, {
+      hint: START_DIRECTLY,
+    });
   if (program.includes('/') ? existsSync(program) : lookForProgram(program) !== undefined) return;
   throw new UsageError(`${program}: there is no such program`, { hint: 'Name it as in a shell: -- python worker.py.' });
 };

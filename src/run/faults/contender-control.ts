@@ -1,5 +1,6 @@
 /** What faults and the nemesis may do to contenders. */
 
+import type { ClientTraffic } from '../../model/client-traffic.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
@@ -23,11 +24,13 @@ export interface ContenderControl {
   recover(): void;
   /** The states of all processes of its group, one letter each as in proc(5). Empty when it has ended. */
   states(contender: string): readonly string[];
+  /** Its traffic to the tap and the work address. Only for a program, which may run outside the group. */
+  readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
   /** SIGSTOP to the whole group. */
   stop(contender: string): void;
   /** SIGCONT to the whole group. */
   resume(contender: string): void;
-  /** Writes the `kill` event, kills the whole group, and resolves when the history has its `death`. */
+  /** Writes the `kill` event, kills the whole group, and resolves when the history has its `death`. @throws BypassError if its program lives on */
   kill(contender: string, reason: string): Promise<void>;
   /**
    * Starts its next incarnation, and resolves when that has connected. If another fault keeps it from its servers, resolves after a while;

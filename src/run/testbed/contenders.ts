@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Assignment } from '../../locks/contender/protocol.ts';
+import type { ClientTraffic } from '../../model/client-traffic.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
 import { InfrastructureError } from '../../model/errors.ts';
@@ -17,6 +18,7 @@ import type { ContenderControl, GateState } from '../faults/contender-control.ts
 import { ContenderClocks } from './contender-clocks.ts';
 import { ContenderProcess } from './contender-process.ts';
 import type { TestbedPool } from './testbed-pool.ts';
+import { checkDeath } from './unreached-copy.ts';
 
 /** Generous, for busy machines. */
 const READY_LIMIT: Millis = 60_000;
@@ -70,6 +72,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #stopped = new Set<string>();
   #recovering = false;
   #finishing = false;
+  /** The test bed sets it once its listeners are open. */
+  trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
 
   constructor(options: ContendersOptions) {
     this.#options = options;
@@ -234,6 +238,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (this.#options.isCustomLock) await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
     // Its program may have ended meanwhile, and been started again.
     await this.#kill(this.#living(name) ?? member, reason);
+    const { trafficOf } = this;
+    // Once it has been started again, the connections may be those of its next incarnation.
+    if (trafficOf) await checkDeath(name, async () => (await trafficOf(member.name)).openConnections > 0 && !this.#living(name));
   }
 
   async restart(name: string): Promise<void> {

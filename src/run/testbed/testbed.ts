@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { Assignment } from '../../locks/contender/protocol.ts';
+import type { ClientTraffic } from '../../model/client-traffic.ts';
 import type { CopyAssignment, CustomLockAssignment } from '../../model/custom-lock.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
@@ -61,6 +62,12 @@ export class Testbed implements AsyncDisposable {
     this.#options = options;
     this.contenders = contenders;
     this.cluster = cluster;
+    if (options.program?.source.kind === 'program') contenders.trafficOf = (name) => this.#trafficOf(name);
+  }
+
+  async #trafficOf(name: string): Promise<ClientTraffic> {
+    const [toServers, toWork] = [await this.tap.trafficOf(name), this.work.trafficOf(name)];
+    return { openConnections: toServers.openConnections + toWork.openConnections, sent: toServers.sent + toWork.sent };
   }
 
   /** Starts servers and contenders at the same time. @throws InfrastructureError naming a server that did not start */

@@ -1,8 +1,10 @@
 /** The work address of each copy: an HTTP server on loopback. It passes each call on, and nothing of a call is stored. */
+
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { WORK_URL } from '../../../model/application.ts';
+import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { type ApiRequest, type SeenCall, seenCallOf } from './call-route.ts';
 
 /** A longer body is cut off, and so names no key. */
@@ -47,6 +49,7 @@ const callOf = (copy: string, { method = '', url = '', headers }: IncomingMessag
 
 export class WorkAddresses implements Disposable {
   readonly #servers = new Map<string, Server>();
+  readonly #traffic = new Map<string, ClientTraffic>();
   /** Gets every call, and must answer it. */
   onCall = (call: Call): void => call.answer('{}');
   /** The first routes that were called. */
@@ -75,6 +78,13 @@ export class WorkAddresses implements Disposable {
       else this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
       socket.destroy();
     });
+    const traffic = { openConnections: 0, sent: 0 };
+    server.on('request', () => traffic.sent++);
+    server.on('connection', (socket) => {
+      traffic.openConnections++;
+      socket.once('close', () => traffic.openConnections--);
+    });
+    this.#traffic.set(copy, traffic);
     this.#servers.set(copy, server);
     return server;
   }
@@ -83,6 +93,10 @@ export class WorkAddresses implements Disposable {
     const seen = this.seen.size < ROUTES_KEPT ? seenCallOf(call) : undefined;
     if (seen) this.seen.set(seen.route, seen);
     this.onCall(call);
+  }
+
+  trafficOf(copy: string): ClientTraffic {
+    return { openConnections: 0, sent: 0, ...this.#traffic.get(copy) };
   }
 
   variablesOf(copy: string): Readonly<Record<string, string>> {

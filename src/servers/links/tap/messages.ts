@@ -1,5 +1,6 @@
 /** The messages between the conductor's thread and the tap's. */
 
+import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import type { Origin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
@@ -34,6 +35,7 @@ export interface TapCalls {
   /** @returns the tap's address for each route */
   open(plan: TapPlan): Promise<readonly Address[]>;
   switchLink(link: string, state: LinkState): Promise<void>;
+  trafficOf(contender: string): ClientTraffic;
   setTrap(trap: number, spec: TrapSpec): void;
   closeTrap(trap: number): void;
   failTrap(trap: number, error: ServerError): void;

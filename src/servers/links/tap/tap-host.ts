@@ -1,6 +1,8 @@
 /** One run's tap, in the tap's thread: its listeners, connections, watches and traps. */
+
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
+import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { within } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
@@ -31,6 +33,8 @@ class TapHost implements TapCalls {
   readonly #traps = new Traps(this.#connections);
   readonly #watches: KeyWatch[] = [];
   readonly #last = { connection: 0, request: 0 };
+  /** The bytes of connections that are gone, by contender. */
+  readonly #sentEarlier = new Map<string, number>();
   #log: TapLog | undefined;
 
   constructor(kinds: KindTaps, post: (message: FromTap) => void) {
@@ -79,7 +83,10 @@ class TapHost implements TapCalls {
       link: route.linkAddress,
       newId: () => ++this.#last.request,
       traps: this.#traps,
-      onGone: () => this.#connections.delete(connection),
+      onGone: () => {
+        this.#connections.delete(connection);
+        this.#sentEarlier.set(route.by, (this.#sentEarlier.get(route.by) ?? 0) + connection.sent);
+      },
     });
     this.#connections.add(connection);
     const dialing = this.#dialing.get(route.link);
@@ -98,6 +105,14 @@ class TapHost implements TapCalls {
     for (const { listener } of this.#listeners.filter(({ link }) => link === name))
       if (state === 'closed') listener.refuse();
       else await listener.accept();
+  }
+
+  trafficOf(contender: string): ClientTraffic {
+    const own = [...this.#connections].filter(({ name }) => name.by === contender);
+    return {
+      openConnections: own.filter(({ hasClient }) => hasClient).length,
+      sent: own.reduce((sum, { sent }) => sum + sent, this.#sentEarlier.get(contender) ?? 0),
+    };
   }
 
   setTrap(trap: number, spec: TrapSpec): void {

@@ -2,7 +2,9 @@
  * The tap of one run, as the conductor sees it. The tap stands between each contender and its links, records what passes, and holds the nemesis'
  * traps. It works in a thread of its own, so that a busy conductor delays no traffic.
  */
+
 import type { MessagePort } from 'node:worker_threads';
+import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
 import type { TapControl, Trap, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
@@ -118,6 +120,10 @@ export class Tap implements TapControl, AsyncDisposable {
       natMap: Object.fromEntries(Object.entries(servers.natMap).map(([announced, address]) => [announced, tapOf(address)])),
       announced: (servers.announced ?? []).map((announced) => ({ ...announced, link: tapOf(announced.link) })),
     };
+  }
+
+  async trafficOf(contender: string): Promise<ClientTraffic> {
+    return this.#closed ? { openConnections: 0, sent: 0 } : this.#call('trafficOf', contender);
   }
 
   async setTrap(spec: TrapSpec): Promise<Trap> {

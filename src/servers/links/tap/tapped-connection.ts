@@ -159,6 +159,16 @@ export class TappedConnection {
     this.#isOpen = false;
   }
 
+  /** The contender's side is certainly open. A socket that is not being read would not show its end. */
+  get hasClient(): boolean {
+    return this.#isOpen && !this.#sockets.client.isPaused();
+  }
+
+  /** The bytes from the contender. */
+  get sent(): number {
+    return this.#sockets.client.bytesRead;
+  }
+
   get waitingRequests(): readonly Piece<Request>[] {
     return this.#lanes.client.waiting;
   }
