@@ -51,6 +51,13 @@ export class InfrastructureError extends RedlockChaosError {
   readonly exitCode = EXIT.infrastructure;
 }
 
+/** A contender or its program has ended by itself. Its `choices` are the program's last lines, unless the message has them all. */
+export class CrashError extends InfrastructureError {
+  constructor(message: string, lastLines: readonly string[]) {
+    super(message, { choices: lastLines.length > 1 ? lastLines : [] });
+  }
+}
+
 /** Something did not happen in time. The caller may handle this; otherwise exit 4. */
 export class TooLateError extends InfrastructureError {}
 

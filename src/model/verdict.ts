@@ -153,4 +153,6 @@ export interface RunResult {
   readonly tries?: readonly RunAttempt[];
   /** Infrastructure failure, if any: what, to what, what to try. */
   readonly failure?: string;
+  /** The last output of the program whose crash is that failure. */
+  readonly lastLines?: readonly string[];
 }

@@ -185,10 +185,10 @@ const killGroup = (): void => {
 };
 
 /** Reports that the custom lock's program has ended. The conductor starts a new incarnation, as a supervisor would. */
-const reportEnd = ({ message, wasAcquiring }: EndedError): Promise<void> => {
+const reportEnd = ({ message, wasAcquiring, lastLines }: EndedError): Promise<void> => {
   const count = run.end({ type: 'error', message });
   run.finish(); // the loops of its other askers
-  return tell({ type: 'ended', message, wasAcquiring, count });
+  return tell({ type: 'ended', message, wasAcquiring, lastLines, count });
 };
 
 const fail = (error: unknown): void => {

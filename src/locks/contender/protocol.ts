@@ -83,6 +83,12 @@ export type FromContender =
   /** Nothing is left of the run, and another one may follow. */
   | { readonly type: 'idle' }
   /** The custom lock's program has ended by itself. `message`: how, with its last output. `wasAcquiring`: it did not hold the lock. */
-  | { readonly type: 'ended'; readonly message: string; readonly wasAcquiring: boolean; readonly count: number }
+  | {
+      readonly type: 'ended';
+      readonly message: string;
+      readonly wasAcquiring: boolean;
+      readonly lastLines: readonly string[];
+      readonly count: number;
+    }
   /** The contender has failed; `message` is the reason, in one line. */
   | { readonly type: 'failed'; readonly message: string; readonly count: number };

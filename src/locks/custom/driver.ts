@@ -37,7 +37,7 @@ export interface LockDriver extends AsyncDisposable {
   readonly traits: Omit<ReportedTraits, 'extends'>;
 }
 
-/** A lock's program has ended by itself. The message has its last line. */
+/** A lock's program has ended by itself. */
 export class EndedError extends Error {
   /** The program had asked for the lock and not got it: it was still waiting, or had been refused. */
   readonly wasAcquiring: boolean;
@@ -45,9 +45,12 @@ export class EndedError extends Error {
   /** The exit code of a service. */
   readonly code: number | undefined;
 
-  constructor(message: string, wasAcquiring: boolean, code?: number) {
+  readonly lastLines: readonly string[];
+
+  constructor(message: string, wasAcquiring: boolean, lastLines: readonly string[] = [], code?: number) {
     super(message);
     this.name = 'EndedError';
+    this.lastLines = lastLines;
     this.code = code;
     this.wasAcquiring = wasAcquiring;
   }

@@ -11,13 +11,12 @@ import { MOST_ASKERS } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError, type LockDriver } from './driver.ts';
 import { LineSplitter } from './line-splitter.ts';
+import { OutputTail } from './output-tail.ts';
 import { ProgramAsker } from './program-asker.ts';
 import { type ProgramMessage, parseMessage } from './program-message.ts';
 
 /** A program may print without end. */
 const LOG_LIMIT = 4 * 1024 * 1024;
-/** The frames that end a stack trace of Java or JavaScript say less than the error above them. */
-const STACK_FRAME = /^\s+(at \S|\.\.\. \d+ )/;
 /** After a message a program is silent, because it waits for a line. If it prints more within this time, the message was a log line. */
 const SILENCE: Millis = 300;
 const TERMINATION_LIMIT: Millis = 300;
@@ -41,7 +40,7 @@ export class ProgramDriver implements LockDriver {
   readonly #askers = new Map<number, ProgramAsker>();
   #word: string | undefined;
   #silence: NodeJS.Timeout | undefined;
-  #lastLogLine: string | undefined;
+  #tail = new OutputTail();
   #loggedLength = 0;
   /** Log lines of the current chunk. They are written together: one write for each line would block the contender. */
   #unwrittenLog = '';
@@ -108,15 +107,19 @@ export class ProgramDriver implements LockDriver {
     for (const asker of this.#askers.values()) asker.wake();
   }
 
+  /** The line breaks the protocol, so earlier output does not matter. */
+  #endAt(line: string, reason: string): void {
+    this.#tail = new OutputTail();
+    this.#tail.add(line);
+    this.#end(reason);
+  }
+
   #endError(): EndedError | undefined {
     if (this.#endReason === undefined) return undefined;
     const askers = [...this.#askers.values()];
-    const output =
-      this.#lastLogLine === undefined
-        ? `it printed nothing${askers.some(({ asks }) => asks) ? ' but its messages' : ''}`
-        : `its last line: ${this.#lastLogLine}`;
+    const output = this.#tail.summary ?? `it printed nothing${askers.some(({ asks }) => asks) ? ' but its messages' : ''}`;
     const wasAcquiring = askers.some(({ isAcquiring }) => isAcquiring);
-    return new EndedError(`${this.#endReason}; ${output}`, wasAcquiring);
+    return new EndedError(`${this.#endReason}; ${output}`, wasAcquiring, [...this.#tail.lines]);
   }
 
   #line(line: string): void {
@@ -141,8 +144,7 @@ export class ProgramDriver implements LockDriver {
       ? 'it entered as a reader, which it did not in the preflight: add --read-write'
       : this.#misnamed(message);
     if (mistake !== undefined) {
-      this.#lastLogLine = line.trim().slice(0, 300);
-      this.#end(mistake);
+      this.#endAt(line, mistake);
       return;
     }
     const asker = this.#askerOf(message);
@@ -174,12 +176,11 @@ export class ProgramDriver implements LockDriver {
   #enteredUnreadably(word: string, detail: string): void {
     this.#unreadable ??= detail;
     if (this.#options.word === undefined) return;
-    this.#lastLogLine = `enter ${word} ${detail}`;
-    this.#end('it entered with a detail that is no whole number');
+    this.#endAt(`enter ${word} ${detail}`, 'it entered with a detail that is no whole number');
   }
 
   #log(line: string): void {
-    if (line.trim() !== '' && !STACK_FRAME.test(line)) this.#lastLogLine = line.trim().slice(0, 300);
+    this.#tail.add(line);
     if (this.#loggedLength > LOG_LIMIT) return;
     this.#loggedLength += line.length + 1;
     this.#unwrittenLog += `${line}\n`;

@@ -8,9 +8,11 @@ import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { EndedError } from './driver.ts';
+import { OutputTail } from './output-tail.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
 const QUOTED_BYTES = 2_000;
+const TAIL_BYTES = 65_536;
 
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
@@ -52,10 +54,10 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   #throwEnded(how: string, code?: number): never {
-    const tail = Buffer.alloc(QUOTED_BYTES);
-    const length = readSync(this.#output, tail, 0, QUOTED_BYTES, Math.max(0, fstatSync(this.#output).size - QUOTED_BYTES));
-    const lastLine = lastLineIn(tail.toString('utf8', 0, length));
-    throw new EndedError(`${how}; ${lastLine === undefined ? 'it printed nothing' : `its last line: ${lastLine}`}`, false, code);
+    const [bytes, tail] = [Buffer.alloc(TAIL_BYTES), new OutputTail()];
+    const length = readSync(this.#output, bytes, 0, TAIL_BYTES, Math.max(0, fstatSync(this.#output).size - TAIL_BYTES));
+    for (const line of bytes.toString('utf8', 0, length).split('\n')) tail.add(line);
+    throw new EndedError(`${how}; ${tail.summary ?? 'it printed nothing'}`, false, tail.lines, code);
   }
 
   /** Resolves when the service accepts connections on its port, or at once if it has none or gets no load. */

@@ -150,6 +150,7 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
       .describe('all runs of it, if it was repeated because one proved nothing'),
   ),
   failure: z.exactOptional(z.string().describe('an error of the run itself')),
+  lastLines: z.exactOptional(z.array(z.string()).readonly().describe('the last output of a program that has crashed')),
 });
 
 const totals = z.looseObject({

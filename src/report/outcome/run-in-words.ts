@@ -61,6 +61,7 @@ export const storyOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run
     ...(accepted === undefined ? [] : [`Accepted: ${accepted}`]),
     ...new Set([reason, ...(failure === undefined ? [] : [failure]), ...outcome, ...doubts.slice(0, DOUBTS_SHOWN)]),
     ...witnessInWords([run]),
+    ...(run.lastLines ?? []).map((line) => `  ${line}`),
     ...triesOf(run, cwd),
     ...(run.scenario === ''
       ? quotesOf(run)

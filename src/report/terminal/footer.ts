@@ -13,6 +13,7 @@ export const paintVerdict = (word: VerdictWord, style: Style, text: string = wor
 /** `history`: the file's path, as it can be typed. */
 export const drawFooter = (result: RunResult, style: Style, history: string): string[] => [
   ...(result.failure === undefined ? [] : wrap(`Failed: ${style.text(result.failure)}`, style.width, '   ')),
+  ...(result.lastLines ?? []).map((line) => `     ${style.text(line)}`),
   ...drawVerdict(result, style),
   ...historyLines(result, style, history),
 ];

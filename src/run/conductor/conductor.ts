@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, InfrastructureError } from '../../model/errors.ts';
+import { BlindTapError, BypassError, CrashError, InfrastructureError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { patternOf } from '../../model/job-lock.ts';
 import { plural } from '../../model/phrases.ts';
@@ -192,7 +192,7 @@ export class Conductor implements Disposable {
     const summary = `${names.length} contenders, ${plural(tally.grants, 'grant')}, ttl ${story.workload.ttl / 1_000} s`;
     this.#phase('workload', failed === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
-    if (failed !== undefined) throw new InfrastructureError(`contender ${failed}`);
+    if (failed !== undefined) throw new CrashError(`contender ${failed}`, contenders.lastLines);
   }
 
   /** When each step was triggered, injected, proved and healed. */

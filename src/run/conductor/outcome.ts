@@ -1,7 +1,7 @@
 /** Combines the judgement of a run's history with the errors that the run met. */
 import type { Judged } from '../../judge/check-history.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
-import { EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { CrashError, EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { machineLimitsIn } from './machine-limits.ts';
 
@@ -11,8 +11,10 @@ export const outcomeOf = (judged: Judged, runErrors: readonly unknown[], removal
   const errors = [...runErrors, ...removalErrors];
   if (errors.length === 0) return outcome;
   const codeOfViolation = judged.verdict === 'violated' ? judged.exitCode : EXIT.asExpected;
+  const lastLines = errors.find((error) => error instanceof CrashError)?.choices ?? [];
   return {
     ...outcome,
+    ...(lastLines.length > 0 && { lastLines }),
     exitCode: combineExitCodes([codeOfViolation, exitCodeOf(errors[0])]),
     failure: [...errors.map(inWords), ...machineLimitsIn(logs)].join('. '),
   };

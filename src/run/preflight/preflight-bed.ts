@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Contract } from '../../model/contract.ts';
 import type { Source } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
-import { InfrastructureError, TooLateError } from '../../model/errors.ts';
+import { CrashError, type InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import { RUNS } from '../../model/runs-folder.ts';
@@ -77,6 +77,7 @@ export class PreflightBed implements AsyncDisposable {
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
   #restartsPrograms = false;
+  #hasKeptLogs = false;
   #ttlOfSecondCopy: Millis | undefined;
   #tapFailure: InfrastructureError | undefined;
   /** The links to these servers refuse connections. Must be set before `prepare`. */
@@ -139,6 +140,7 @@ export class PreflightBed implements AsyncDisposable {
 
   /** Copies the output of the copies to a folder that outlives the preflight. @returns that folder */
   keepLogs(): string {
+    this.#hasKeptLogs = true;
     const kept = join(RUNS, 'preflight');
     rmSync(kept, { recursive: true, force: true });
     cpSync(this.#folder, kept, { recursive: true, filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path) });
@@ -326,7 +328,10 @@ export class PreflightBed implements AsyncDisposable {
       if (this.#tapFailure) throw this.#tapFailure;
       const [failure] = this.contenders.failures;
       if (failure !== undefined)
-        throw new InfrastructureError(failure.replace(`${FIRST_COPY}: `, '').replace(`${SECOND_COPY}: `, 'second copy: '));
+        throw new CrashError(
+          failure.replace(`${FIRST_COPY}: `, '').replace(`${SECOND_COPY}: `, 'second copy: '),
+          this.contenders.lastLines,
+        );
       await pause(FAILURE_INTERVAL, signal);
     }
   }
@@ -359,6 +364,12 @@ export class PreflightBed implements AsyncDisposable {
     await this.#testbed?.[Symbol.asyncDispose]();
     await this.#runtime[Symbol.asyncDispose]();
     this.#history[Symbol.dispose]();
-    rmSync(this.#folder, { recursive: true, force: true });
+    // A command that has called its work address and ended has not crashed: it gets the preflight of an application.
+    const hasCrashed = this.#testbed?.contenders.failures.length && !this.hasCalls && !this.#options.signal.aborted;
+    try {
+      if (hasCrashed && !this.#hasKeptLogs) this.#options.say(`The output of its copies is in ${this.keepLogs()}.`);
+    } finally {
+      rmSync(this.#folder, { recursive: true, force: true });
+    }
   }
 }

@@ -4,7 +4,7 @@ import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import type { FromContender, ToContender } from '../../locks/contender/protocol.ts';
-import { InfrastructureError } from '../../model/errors.ts';
+import { CrashError, InfrastructureError } from '../../model/errors.ts';
 import { markFor } from '../../servers/runtime/owner.ts';
 import { programOf } from '../../servers/runtime/package-root.ts';
 import { controlsFileVariable } from '../../servers/runtime/preload.ts';
@@ -109,6 +109,11 @@ export class ContenderProcess {
     return this.#failure;
   }
 
+  /** The last output of a program that has ended by itself. */
+  get lastLines(): readonly string[] {
+    return this.#programEnd?.lastLines ?? [];
+  }
+
   /** The id of its process and of its process group. */
   get pid(): number | undefined {
     return this.#child.pid;
@@ -139,7 +144,7 @@ export class ContenderProcess {
         break;
       case 'ended':
         this.#programEnd = message;
-        this.#notReady(new InfrastructureError(`${this.name}: ${message.message}`));
+        this.#notReady(new CrashError(`${this.name}: ${message.message}`, message.lastLines));
         break;
       case 'described':
       case 'loaded':

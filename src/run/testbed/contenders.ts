@@ -6,7 +6,7 @@ import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { ClientTraffic } from '../../model/client-traffic.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
-import { InfrastructureError } from '../../model/errors.ts';
+import { CrashError, InfrastructureError } from '../../model/errors.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import { incarnationName, processOf } from '../../model/life.ts';
 import { askersOf } from '../../model/scenario.ts';
@@ -163,6 +163,11 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return this.#members.flatMap(({ name, failure }) => (failure === undefined ? [] : [`${name}: ${failure}`]));
   }
 
+  /** The last output of the program behind the first of the `failures`. */
+  get lastLines(): readonly string[] {
+    return this.#members.find(({ failure }) => failure !== undefined)?.lastLines ?? [];
+  }
+
   async gate(name: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void> {
     const closed = state === 'closed';
     if (gate === 'acquire') this.#isAcquireGateClosed.set(name, closed);
@@ -283,7 +288,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
     const reply = answer && (await within(GATE_LIMIT, `the traits of ${name}`, answer));
     const failure = this.#members.find((member) => member.name === name)?.failure;
-    if (reply?.type !== 'traits') throw new InfrastructureError(failure === undefined ? `${name} has ended` : `${name}: ${failure}`);
+    if (reply?.type !== 'traits') throw new CrashError(failure === undefined ? `${name} has ended` : `${name}: ${failure}`, this.lastLines);
     return reply.traits;
   }
 

@@ -4,7 +4,7 @@
  * that are known to take turns get a while longer to prove it by their work.
  */
 import { pause, until } from '../../../model/deadline.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { CrashError, InfrastructureError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration, list } from '../../../model/phrases.ts';
@@ -61,7 +61,7 @@ export class Readiness {
       const before = starting.map((copy) => contenders.cpu(copy));
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
-      if (failure !== undefined) throw new InfrastructureError(`contender ${failure}`);
+      if (failure !== undefined) throw new CrashError(`contender ${failure}`, contenders.lastLines);
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter((copy, index) => !this.#working.has(copy) && !(mayBeReady && this.#hasStarted(copy, before[index] ?? 0)));
       if (starting.length > 0 && millis(clock.now() - began) > limit)
