@@ -3,9 +3,10 @@
 import { join } from 'node:path';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Assignment } from '../../locks/contender/protocol.ts';
+import type { ClientTraffic } from '../../model/client-traffic.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
-import { InfrastructureError } from '../../model/errors.ts';
+import { CrashError, InfrastructureError } from '../../model/errors.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import { incarnationName, processOf } from '../../model/life.ts';
 import { askersOf } from '../../model/scenario.ts';
@@ -17,6 +18,7 @@ import type { ContenderControl, GateState } from '../faults/contender-control.ts
 import { ContenderClocks } from './contender-clocks.ts';
 import { ContenderProcess } from './contender-process.ts';
 import type { TestbedPool } from './testbed-pool.ts';
+import { checkDeath } from './unreached-copy.ts';
 
 /** Generous, for busy machines. */
 const READY_LIMIT: Millis = 60_000;
@@ -70,6 +72,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #stopped = new Set<string>();
   #recovering = false;
   #finishing = false;
+  /** The test bed sets it once its listeners are open. */
+  trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
 
   constructor(options: ContendersOptions) {
     this.#options = options;
@@ -159,6 +163,11 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return this.#members.flatMap(({ name, failure }) => (failure === undefined ? [] : [`${name}: ${failure}`]));
   }
 
+  /** The last output of the program behind the first of the `failures`. */
+  get lastLines(): readonly string[] {
+    return this.#members.find(({ failure }) => failure !== undefined)?.lastLines ?? [];
+  }
+
   async gate(name: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void> {
     const closed = state === 'closed';
     if (gate === 'acquire') this.#isAcquireGateClosed.set(name, closed);
@@ -234,6 +243,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (this.#options.isCustomLock) await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
     // Its program may have ended meanwhile, and been started again.
     await this.#kill(this.#living(name) ?? member, reason);
+    const { trafficOf } = this;
+    // Once it has been started again, the connections may be those of its next incarnation.
+    if (trafficOf) await checkDeath(name, async () => (await trafficOf(member.name)).openConnections > 0 && !this.#living(name));
   }
 
   async restart(name: string): Promise<void> {
@@ -276,7 +288,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
     const reply = answer && (await within(GATE_LIMIT, `the traits of ${name}`, answer));
     const failure = this.#members.find((member) => member.name === name)?.failure;
-    if (reply?.type !== 'traits') throw new InfrastructureError(failure === undefined ? `${name} has ended` : `${name}: ${failure}`);
+    if (reply?.type !== 'traits') throw new CrashError(failure === undefined ? `${name} has ended` : `${name}: ${failure}`, this.lastLines);
     return reply.traits;
   }
 

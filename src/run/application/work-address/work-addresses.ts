@@ -1,13 +1,17 @@
 /** The work address of each copy: an HTTP server on loopback. It passes each call on, and nothing of a call is stored. */
+
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { WORK_URL } from '../../../model/application.ts';
+import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { type ApiRequest, type SeenCall, seenCallOf } from './call-route.ts';
 
 /** A longer body is cut off, and so names no key. */
 const LONGEST_BODY = 1 << 20;
 const ROUTES_KEPT = 6;
+/** A request line whose target has a space, or a byte that is no printable ASCII. */
+const UNENCODED_TARGET = /^[A-Z]+ \/[!-~]*[^!-~\r\n].* HTTP\/1\.[01]\r\n/;
 
 export interface Call extends ApiRequest {
   readonly copy: string;
@@ -45,12 +49,15 @@ const callOf = (copy: string, { method = '', url = '', headers }: IncomingMessag
 
 export class WorkAddresses implements Disposable {
   readonly #servers = new Map<string, Server>();
+  readonly #traffic = new Map<string, ClientTraffic>();
   /** Gets every call, and must answer it. */
   onCall = (call: Call): void => call.answer('{}');
   /** The first routes that were called. */
   readonly seen = new Map<string, SeenCall>();
   /** A client has spoken something other than HTTP/1, such as TLS. */
   hasForeignClient = false;
+  /** A client has sent a key that needs percent-encoding. */
+  hasUnencodedKey = false;
 
   async open(copies: readonly string[]): Promise<void> {
     await Promise.all(copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')));
@@ -66,10 +73,18 @@ export class WorkAddresses implements Disposable {
       });
       request.once('end', () => this.#called(callOf(copy, request, body, response)));
     });
-    server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
-      this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
+    server.on('clientError', (error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket) => {
+      if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) this.hasUnencodedKey = true;
+      else this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
       socket.destroy();
     });
+    const traffic = { openConnections: 0, sent: 0 };
+    server.on('request', () => traffic.sent++);
+    server.on('connection', (socket) => {
+      traffic.openConnections++;
+      socket.once('close', () => traffic.openConnections--);
+    });
+    this.#traffic.set(copy, traffic);
     this.#servers.set(copy, server);
     return server;
   }
@@ -78,6 +93,10 @@ export class WorkAddresses implements Disposable {
     const seen = this.seen.size < ROUTES_KEPT ? seenCallOf(call) : undefined;
     if (seen) this.seen.set(seen.route, seen);
     this.onCall(call);
+  }
+
+  trafficOf(copy: string): ClientTraffic {
+    return { openConnections: 0, sent: 0, ...this.#traffic.get(copy) };
   }
 
   variablesOf(copy: string): Readonly<Record<string, string>> {
