@@ -1,0 +1,4 @@
+// An error counts as a grant.
+import { lock, take } from '../redis.mjs';
+
+export default lock({ acquire: (token) => take(token).catch(() => true) });

@@ -1,0 +1,88 @@
+/** The table of classic bugs. A row is a lock in locks/, and a column is a way to plug it in. All cells of a row must give the row's answer. */
+import { join } from 'node:path';
+
+interface Row {
+  readonly lock: string;
+  readonly on: 'single' | 'postgresql-single';
+  readonly exitCode: number;
+  /** Absent for a correct lock. */
+  readonly cause?: string;
+  /** It also runs on servers whose protocol the tap does not read. */
+  readonly onOwnServers?: true;
+}
+
+const [REDIS, POSTGRES] = ['single', 'postgresql-single'] as const;
+
+const ROWS: readonly Row[] = [
+  { lock: 'token', on: REDIS, exitCode: 0, onOwnServers: true },
+  { lock: 'heartbeat', on: REDIS, exitCode: 0 },
+  { lock: 'advisory', on: POSTGRES, exitCode: 0 },
+  { lock: 'transaction', on: POSTGRES, exitCode: 0 },
+  { lock: 'lease-row', on: POSTGRES, exitCode: 0 },
+  { lock: 'plain-del', on: REDIS, exitCode: 1, cause: 'release:foreign-delete', onOwnServers: true },
+  { lock: 'get-then-del', on: REDIS, exitCode: 1, cause: 'release:foreign-delete' },
+  { lock: 'setnx-then-expire', on: REDIS, exitCode: 2, cause: 'residue:no-expiry' },
+  { lock: 'exists-then-set', on: REDIS, exitCode: 1, cause: 'release:foreign-overwrite' },
+  { lock: 'fail-open', on: REDIS, exitCode: 1, cause: 'grant:no-grant' },
+  { lock: 'blind-renewal', on: REDIS, exitCode: 1, cause: 'release:foreign-renewal' },
+  { lock: 'unread-renewal', on: REDIS, exitCode: 1, cause: 'continuity:ignored-refusal' },
+  { lock: 'retaking-renewal', on: REDIS, exitCode: 1, cause: 'continuity:silent-retake' },
+  { lock: 'any-owner', on: POSTGRES, exitCode: 1, cause: 'release:foreign-delete' },
+  { lock: 'pooled-unlock', on: POSTGRES, exitCode: 2, cause: 'residue:wrong-connection' },
+];
+
+export interface Answer {
+  readonly exitCode: number;
+  /** The names of its bugs. Undefined where they are not compared. */
+  readonly causes: readonly string[] | undefined;
+}
+
+export interface Cell {
+  readonly lock: string;
+  readonly way: string;
+  /** The words after `redlock-chaos test`. */
+  readonly args: readonly string[];
+  readonly expected: Answer;
+}
+
+const file = (name: string): string => join(import.meta.dirname, name);
+const LOAD = ['--env', 'PORT={listen}', '--load', 'curl -s http://127.0.0.1:{listen}/'];
+const OWN_SERVERS = {
+  server: [
+    '--infra',
+    'local',
+    '--server',
+    'redis-server --bind {host} --port {port} --dir {folder}',
+    '--env',
+    'REDIS_URL=redis://{server}',
+  ],
+  stack: ['--stack', file('compose.yml'), '--env', 'REDIS_URL=redis://{redis}'],
+};
+
+const cellsOf = ({ lock, on, exitCode, cause, onOwnServers }: Row): Cell[] => {
+  const command = (way: string): string[] => ['--', 'node', file('plug.mjs'), way, lock];
+  const servers = ['--infra', 'local', '--on', on, ...(on === POSTGRES ? ['--setup', `node '${file('create-table.mjs')}'`] : [])];
+  return [
+    ...['program', 'application', 'service'].map((way) => ({
+      lock,
+      way,
+      args: [...servers, ...(way === 'service' ? LOAD : []), ...command(way)],
+      expected: { exitCode, causes: cause === undefined ? [] : [cause] },
+    })),
+    ...Object.entries(onOwnServers ? OWN_SERVERS : {}).map(([way, options]) => ({
+      lock,
+      way,
+      args: [...options, ...command('application')],
+      expected: { exitCode, causes: undefined },
+    })),
+  ];
+};
+
+export const CELLS: readonly Cell[] = ROWS.flatMap(cellsOf);
+
+/** `report`: the output of `test --json`, which is empty after a usage error. */
+export const answerIn = (report: string, { expected }: Cell): Answer => {
+  const { exitCode = 64, groups } = JSON.parse(report || '{}');
+  const bugs: readonly { name?: string; causeUnknown?: boolean }[] = groups?.bugs ?? [];
+  return { exitCode, causes: expected.causes && bugs.map(({ name, causeUnknown }) => (causeUnknown || !name ? 'cause unknown' : name)) };
+};
