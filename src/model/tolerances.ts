@@ -25,6 +25,10 @@ export const SAMPLING_DELAY: Nanos = nanos(1_000);
 export const ROUND_TRIP: Nanos = nanos(100);
 /** A running lock acts on an event within this time: it reports a loss, sends a release, or makes up for a renewal. */
 export const REACTION_TIME: Nanos = nanos(400);
+/** A holder that wakes this shortly before its lease ends cannot leave in time. With more, a pause would excuse a missing precaution. */
+export const WAKING_TIME: Nanos = nanos(200);
+/** A holder that reports its loss must have left this soon after it. With more, a run would pass because no rival happened to ask. */
+export const TIME_TO_LEAVE: Nanos = nanos(500);
 /** A key may stay this long after its owner released it or was refused. */
 export const CLEANUP_TIME: Nanos = nanos(500);
 /** A step that is due at once may take this long on a busy machine: a notified waiter's grant, a retry, a timer, an expiry. */

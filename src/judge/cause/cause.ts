@@ -8,7 +8,7 @@ import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import { ASSUMED_LEASE, REACTION_TIME, RECORDING_LAG, ROUND_TRIP, renewalInterval } from '../../model/tolerances.ts';
+import { ASSUMED_LEASE, RECORDING_LAG, ROUND_TRIP, renewalInterval, WAKING_TIME } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import { serverFreezes } from '../checkers/hold-ups.ts';
@@ -149,7 +149,7 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
     : Math.min(lapseOf(earlier.hold, run), timedExpiryOf(earlier.hold, run), later.grant.okAt);
   const pauses = run.pauses.of(contender).filter((gap) => !gap.program && gap.incarnation === incarnation);
   const least = renewalInterval(run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE);
-  const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - REACTION_TIME);
+  const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - WAKING_TIME);
   return { kind: 'overrun', lostAt, holderPause, serverFreeze: freezeBefore(lostAt, okAt, run) };
 };
 

@@ -164,6 +164,24 @@ describe('touch only your own', () => {
     ['a late release deletes the next key', () => outstayed().give('c1'), 'release:foreign-delete'],
     ['a late release compares', () => outstayed().give('c1', (talk) => talk.send('c1', 'DEL', '0'))],
     ['a late renewal prolongs the next key', () => outstayed().send('c1', 'PEXPIRE', '1', RENEWED), 'release:foreign-renewal'],
+    ['a renewal follows the grant at once', () => new Talk().take('c2').send('c1', 'PEXPIRE', '1', RENEWED), 'release:foreign-renewal'],
+    [
+      'a renewal of the next key comes just before a handover',
+      () => new Talk().take('c2').wait(200).send('c1', 'PEXPIRE', '1', RENEWED).give('c2').take('c1'),
+      'release:foreign-renewal',
+    ],
+    [
+      'a write keeps the end of the lease',
+      () =>
+        new Talk()
+          .take('c2')
+          .wait(200)
+          .send('c1', 'SET', 'OK', { ...RENEWED, ttl: 800 }),
+    ],
+    [
+      'a waiter repairs a missing expiry just after its owner',
+      () => new Talk().take('c2', { what: 'created' }).send('c2', 'PEXPIRE', '1', RENEWED).send('c1', 'PEXPIRE', '1', RENEWED),
+    ],
     ['an acquire overwrites a fresh key', () => new Talk().take('c2').take('c1', OVERWRITTEN), 'release:foreign-overwrite'],
     [
       'an acquire takes an old record over',

@@ -62,13 +62,20 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
 const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   if (isRecord(entry)) return true;
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
+  if (ttl === undefined) return false;
+  const newTtl = change.ttl ?? Number.POSITIVE_INFINITY;
+  // A waiter may give an expiry to a key that it found without one, just as the owner does.
+  const mayBeRepair =
+    entry.created.ttl === undefined && !run.turns.ofOwner({ owner: change.by, key: entry.key }, change.earliestAt).some(wasHeld);
+  // The server ran this write later, and left no less time to live. That proves a new lease without comparing clocks.
+  const restartsLease = newTtl >= ttl && !change.adds && !mayBeRepair;
   // A row counts as renewed only if its end has moved, however little.
   const margin = lockNameOf(entry.key) ? -CLOCK_ERROR : CLOCK_ERROR;
-  if (ttl === undefined || change.at + nanos(change.ttl ?? Number.POSITIVE_INFINITY) < at + nanos(ttl) + margin) return false;
+  if (!restartsLease && change.at + nanos(newTtl) < at + nanos(ttl) + margin) return false;
   // A key with entries of several contenders has one time to live.
   return !run.entries
     .ofKey(entry.key, change.at, change.at + CLOCK_ERROR)
-    .some(({ owner, node }) => owner === change.by && node === entry.node);
+    .some(({ owner, node, from }) => owner === change.by && node === entry.node && from < entry.to);
 };
 
 /**

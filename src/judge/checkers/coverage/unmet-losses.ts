@@ -9,7 +9,7 @@ import { hasOneHolder } from '../../../model/contract.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, span } from '../../../model/phrases.ts';
-import { REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
+import { ROUND_TRIP, TIME_TO_LEAVE } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';
 import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-findings.ts';
@@ -34,7 +34,7 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   const { contender, key, grant, lossReported, endAt, certainAt, certainLine } = hold;
   const loss = earlyLossOf(hold, run);
   if (!grant || !loss) return undefined;
-  const hasLeftInTime = lossReported && endAt - loss.at <= REACTION_TIME + RECORDING_LAG;
+  const hasLeftInTime = lossReported && endAt - loss.at <= TIME_TO_LEAVE;
   // It may also have left and released the lock before the loss was recorded.
   if (hasLeftInTime || certainLine < loss.line || certainAt < loss.at) return undefined;
   const how = loss.promoted
