@@ -7,6 +7,7 @@ export interface TestFacts {
   readonly occasional: readonly string[];
   readonly unfinished: readonly string[];
   readonly isOutOfTime: boolean;
+  readonly endedBy?: string;
   readonly sweep: {
     readonly requests: number;
     readonly leftOut?: number;
@@ -16,6 +17,8 @@ export interface TestFacts {
     readonly skipped?: string;
   };
 }
+
+export const hasEndedEarly = (facts: TestFacts | undefined): boolean => facts?.isOutOfTime === true || facts?.endedBy !== undefined;
 
 /** A find of the sweep is a run whose scenario has this prefix, and then the name of its trial. */
 export const SWEEP_PREFIX = 'sweep/';

@@ -115,3 +115,8 @@ it('says how many requests the sweep has left out', () => {
   const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
   expect(test?.sweep).toBe('The sweep tried all 60 faults at 4 of 7 requests of the lock.');
 });
+
+it('says what an early end has left untested', () => {
+  const { test, scope } = scorecardOf(made([BUG], { endedBy: 'baseline', unfinished: ['latency'] }));
+  expect([test?.exitCode, scope.questions[0]]).toEqual([1, expect.stringMatching(/ended early. Not tested: latency.$/)]);
+});

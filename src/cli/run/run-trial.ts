@@ -66,7 +66,8 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     });
     if (result.tries) writeResult(result);
     if (keptServers) say(keptInWords(keptServers));
-    counted.finish(result);
+    // The end of the command has cut it short, so its verdict is no news.
+    counted.finish(execution.signal.aborted && result.failure !== undefined ? undefined : result);
     await onResult(cell, trial, result);
   };
   return { ...load, work };

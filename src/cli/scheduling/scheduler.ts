@@ -9,6 +9,8 @@ import { type MachineLoad, measureLoad } from './machine-load.ts';
 export interface Task {
   /** No other task runs beside it. */
   readonly alone: boolean;
+  /** It starts before longer tasks, since its result may make them needless. */
+  readonly isUrgent?: boolean;
   /** How long it usually takes. */
   readonly usual: Millis;
   /** `goOnAlone` resolves when the other tasks have ended. */
@@ -41,7 +43,8 @@ export class Scheduler {
    * @throws the first error, once the running tasks have cleaned up
    */
   async runAll(tasks: readonly Task[]): Promise<void> {
-    const byPriority = (one: Task, other: Task): number => Number(one.alone) - Number(other.alone) || other.usual - one.usual;
+    const byPriority = (one: Task, other: Task): number =>
+      Number(one.alone) - Number(other.alone) || Number(!one.isUrgent) - Number(!other.isUrgent) || other.usual - one.usual;
     const ordered = this.#jobs.most === 1 ? tasks : tasks.toSorted(byPriority);
     const ends = ordered.map((task) => this.#run(task));
     this.#startNext();

@@ -1,4 +1,5 @@
 /** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
+
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
@@ -12,6 +13,7 @@ import type { CommandContext } from '../run/run-context.ts';
 import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
+import { isFaultless } from './early-end.ts';
 import type { TestRecord } from './test-record.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
@@ -36,7 +38,7 @@ export const makeTestRuns = async (
 ): Promise<void> => {
   const scheduler = new Scheduler(jobs);
   const failure = new AbortController();
-  const signal = AbortSignal.any([settings.signal, scheduler.signal, failure.signal]);
+  const signal = AbortSignal.any([settings.signal, record.signal, scheduler.signal, failure.signal]);
   const execution = { compose, deployment, environment: flags.env ?? {}, pool };
   using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
@@ -82,7 +84,8 @@ export const makeTestRuns = async (
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   record.expect(cells);
-  const parts = [sweep(), scheduler.runAll(cells.map((cell) => trialTask(cell, 1, options)))];
+  const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: isFaultless(cell.plan.story) }));
+  const parts = [sweep(), scheduler.runAll(tasks)];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
 };

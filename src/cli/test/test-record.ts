@@ -1,4 +1,5 @@
 /** Collects the runs and finds of `test`, and announces each bug when it first shows. */
+
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
@@ -18,6 +19,7 @@ import type { CommandContext } from '../run/run-context.ts';
 import type { Cell } from '../selection/selection.ts';
 import { unfitPairOf } from '../selection/unfit-pairs.ts';
 import type { TestFlags } from '../test-options.ts';
+import { bugsOf, endsTest, redundantRuns } from './early-end.ts';
 
 /** A run that the end of the command has cut short counts only if it shows a bug. */
 const isSpoiled = (result: RunResult): boolean => result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
@@ -27,7 +29,11 @@ export class TestRecord {
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   /** Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
-  readonly #finished = new Set<Cell>();
+  readonly #finished = new Map<Cell, RunResult>();
+  readonly #earlyEnd = new AbortController();
+  /** Aborts when a run shows a bug that needs no fault. */
+  readonly signal = this.#earlyEnd.signal;
+  #endingRun: RunResult | undefined;
   /** By their folders: one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
@@ -54,13 +60,16 @@ export class TestRecord {
   addRun(cell: Cell, result: RunResult, isStopping: boolean): void {
     const { record } = this.#context;
     if (isStopping && isSpoiled(result)) return;
-    this.#finished.add(cell);
+    this.#finished.set(cell, result);
     if (isUnfit(result)) {
       record.skip([unfitPairOf(cell, result)]);
       return;
     }
     record.add(result, this.#cells?.indexOf(cell) ?? 0);
     this.#announce(result);
+    if (isStopping || !endsTest(result, cell.plan.story, this.rules.ignored)) return;
+    this.#endingRun = result;
+    this.#earlyEnd.abort(new Error('the test ended early, since the lock fails without a fault'));
   }
 
   /** A find becomes a run like the others, under the question that its fault asks. */
@@ -94,22 +103,25 @@ export class TestRecord {
 
   conclude(isOutOfTime: boolean): CommandRuns {
     const { runs, ...made } = this.#context.record.runs;
+    const allRuns = [...runs, ...this.#finds.values()];
+    const redundant = this.#endingRun && redundantRuns(this.#endingRun, allRuns, this.rules.ignored);
+    const counts = (run: RunResult | undefined): boolean => run !== undefined && !redundant?.has(run);
     const namesOf = (fits: (cell: Cell) => boolean) => this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
       ...this.rules,
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
-      unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? ['the scenarios'],
+      unfinished: namesOf((cell) => !counts(this.#finished.get(cell))) ?? ['the scenarios'],
       isOutOfTime,
+      ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
       sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#spoiledFinds) },
     };
-    return { ...made, runs: [...runs, ...this.#finds.values()], test };
+    return { ...made, runs: allRuns.filter(counts), test };
   }
 
   #announce(result: RunResult): void {
     const { clock, say } = this.#context;
-    const { failureClass, mistakes } = scoredRun(result, 0);
-    for (const { name, title } of failureClass === 'bug' ? mistakes : []) {
-      if (this.bugs.has(name)) continue;
+    for (const { name, title, breach } of bugsOf(result)) {
+      if (this.bugs.has(name) || (this.#endingRun && !breach)) continue;
       this.bugs.add(name);
       say(`Bug after ${duration(millis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);

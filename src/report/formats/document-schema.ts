@@ -23,8 +23,9 @@ export const testFactsSchema = z.object({
   required: names('the ids of the questions that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
-  unfinished: names('the scenarios for which the time ran out'),
+  unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
+  endedBy: z.exactOptional(z.string().describe('the scenario that showed a bug without a fault, which ended the test')),
   sweep: z.object({
     requests: count,
     leftOut: z.exactOptional(count.describe('further requests, which got no faults since a phase has at most eight')),

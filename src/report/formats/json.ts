@@ -2,6 +2,7 @@
 
 import { grouped } from '../../model/grouped.ts';
 import type { QuestionId } from '../../model/question.ts';
+import { hasEndedEarly } from '../../model/test-facts.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type TrialSummary } from '../outcome/trials.ts';
@@ -64,7 +65,7 @@ const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): Q
     const { answers } = answersOf({
       runs: own,
       skipped: skipped.filter((run) => run.lock === lock),
-      isIncomplete: failure !== undefined || test?.isOutOfTime === true,
+      isIncomplete: failure !== undefined || hasEndedEarly(test),
     });
     return answers.map((answer) => ({
       lock,

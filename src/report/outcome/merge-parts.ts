@@ -94,6 +94,7 @@ const joinSweeps = (one: TestFacts['sweep'], other: TestFacts['sweep']): TestFac
 };
 
 const joinTests = (one: TestFacts, other: TestFacts): TestFacts => ({
+  ...other,
   ...one,
   occasional: [...one.occasional, ...other.occasional],
   unfinished: [...one.unfinished, ...other.unfinished],

@@ -2,6 +2,7 @@
 
 import { grouped } from '../../model/grouped.ts';
 import { QUESTION_IDS } from '../../model/question.ts';
+import { hasEndedEarly } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isCustomLock, serversInWords } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
@@ -76,7 +77,7 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
   const isOneLock = first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
   const isIncomplete = failure !== undefined;
   const { answers = [], others } =
-    isOneLock && isCustomLock(first) ? answersOf({ runs, skipped, isIncomplete: isIncomplete || facts?.isOutOfTime === true }) : {};
+    isOneLock && isCustomLock(first) ? answersOf({ runs, skipped, isIncomplete: isIncomplete || hasEndedEarly(facts) }) : {};
   const openQuestions = answers.filter(({ outcome }) => outcome === 'not-tested').length;
   const isAlone = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;

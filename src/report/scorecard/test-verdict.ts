@@ -55,12 +55,15 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): Objection[]
     };
   });
 
-const workLeft = ({ unfinished, isOutOfTime, sweep: { requests, trials, tried, doubt, skipped } }: TestFacts): Objection[] => {
+const workLeft = ({ unfinished, isOutOfTime, endedBy, sweep: { requests, trials, tried, doubt, skipped } }: TestFacts): Objection[] => {
   const ofSweep = requests === 0 ? 'the sweep' : tried < trials && `${plural(trials - tried, 'fault')} of the sweep`;
-  const left = [...unfinished, ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
+  const left = [...unfinished.filter((name) => name !== endedBy), ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
   if (left.length === 0) return [];
-  const text = isOutOfTime ? `The time ran out before ${list(left)}. ${MORE_TIME}` : `No answer for ${list(left)}. ${doubt ?? ''}`.trim();
-  return [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
+  const objection = (text: string): Objection[] => [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
+  if (endedBy !== undefined) return objection(`The lock fails without a fault, so the test ended early. Not tested: ${list(left)}.`);
+  return objection(
+    isOutOfTime ? `The time ran out before ${list(left)}. ${MORE_TIME}` : `No answer for ${list(left)}. ${doubt ?? ''}`.trim(),
+  );
 };
 
 const sweepInWords = ({ requests, leftOut = 0, trials, tried, skipped }: TestFacts['sweep']): string => {
