@@ -11,7 +11,7 @@ import { processOf } from '../../../model/life.ts';
 import { span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
-import { BUSY_DELAY } from '../../../model/tolerances.ts';
+import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
@@ -101,6 +101,9 @@ export class ApplicationCoverage implements CoverageRule {
         ? undefined
         : `No other copy took over ${hold.key}, although other work went on.`;
     const tested = { hold, successors, during, own };
+    // If rivals ask seldom, another run would end alike. It passes, and `leftFirst` keeps it from answering its question.
+    if (this.#hasLeftFirst(hold) && this.#interval < renewalInterval(this.#run.lock.session ?? 0))
+      return `${copyOf(hold)} gave up its work before a rival asked, so only luck may have kept them apart.`;
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
     if (this.#hasLostLock(tested))
       return `The servers no longer had ${copyOf(hold)}'s lock, so something else kept its rivals out, such as an older lock.`;
@@ -116,6 +119,15 @@ export class ApplicationCoverage implements CoverageRule {
   /** The holder noticed a fault, and gave up its work. No overlap can follow. */
   #hasYielded({ hold, during }: TestedHold): boolean {
     return this.#endOf(hold) !== 'finished' && during.some(({ kind }) => !effectsOf(kind).delaysLinks && !effectsOf(kind).cutsReplication);
+  }
+
+  /** The story held the holder's renewals back, so that a rival would be first at servers that may have lost the lock. The holder left before that. */
+  #hasLeftFirst(hold: Hold): boolean {
+    const { faults, holds } = this.#run;
+    const effects = faults.all.filter((fault) => meets(fault, hold)).map(({ kind }) => effectsOf(kind));
+    const hadHeadStart = effects.some(({ stallsHolder }) => stallsHolder) && effects.some((one) => one.losesKeys || one.movesNodeClock);
+    const next = holds.all.find(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
+    return hadHeadStart && this.#endOf(hold) === 'left' && next !== undefined && next.enterAt > hold.endAt;
   }
 
   /** The replicas never got it, or Redis restarted without it. A queue loses the job in that restart too, so no copy can repeat it. */
@@ -154,8 +166,19 @@ export class ApplicationCoverage implements CoverageRule {
     if (hasLostServer && this.#run.begin.topology === 'other')
       return this.#run.holds.all.some(({ enterAt }) => enterAt > from && enterAt < hold.endAt + this.#interval + BUSY_DELAY);
     const hasAsked = this.#replies.some(({ copy, at }) => copy !== copyOf(hold) && at > from && at < hold.endAt);
-    // A waiter that blocks on the server sends nothing. It shows itself when it takes over.
-    return hasAsked || (successors.has(hold) && !hasLostServer);
+    // A waiter that blocks on the server sends nothing. It shows itself when it takes over, or by the reply that it had to wait for.
+    return hasAsked || (!hasLostServer && (successors.has(hold) || this.#hasBlockedRival(hold)));
+  }
+
+  /** Another copy's request waited for longer than a busy server needs, and was answered only after the hold. */
+  #hasBlockedRival(hold: Hold): boolean {
+    const { begin, traffic, faults } = this.#run;
+    const isHeldUp = (copy: string): boolean =>
+      faults.disturbing(copy, 'links', hold.enterAt, hold.endAt).some(({ kind }) => effectsOf(kind).stallsHolder);
+    return begin.contenders
+      .filter((copy) => copy !== copyOf(hold) && !isHeldUp(copy))
+      .flatMap((copy) => traffic.sentBy(copy, 0, hold.endAt - BUSY_DELAY))
+      .some(({ reply }) => reply !== undefined && !reply.error && reply.at >= hold.endAt);
   }
 
   #tooShortInWords(hold: Hold, from: Nanos, needed: Nanos): string {
@@ -190,6 +213,7 @@ export class ApplicationCoverage implements CoverageRule {
         contended: Number(gaps.length === 0),
         stayMillis: Math.round(millis(length)),
         ...(subject && { holder: copyOf(subject), line: subject.enterLine, key: subject.key, end: this.#endOf(subject) }),
+        ...(subject && this.#hasLeftFirst(subject) && { leftFirst: 1 }),
         ...(subject && successor && { takeoverMillis: Math.round(millis(successor.enterAt - subject.endAt)) }),
       },
       gaps,

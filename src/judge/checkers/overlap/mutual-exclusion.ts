@@ -137,6 +137,7 @@ export class MutualExclusion implements Checker {
         if (this.#run.begin.witness && holds.every(({ certainLine, endLine }) => certainLine === endLine))
           return 'it is so short that a late line could explain it';
         if (holds.some(hasDied)) return 'it lies between the last certain moment of a dead holder and its recorded death';
+        if (this.#run.begin.witness === 'work') return 'one of them hung up so soon that it may have stopped its work in time';
         return this.#run.lock.evidence === 'self-driven'
           ? 'one of them had left by itself at an unknown time. Let the work call $WORK_URL/KEY, which shows its end'
           : 'one of them had left by itself at an unknown time. Let the program print `lost` and wait for its line';

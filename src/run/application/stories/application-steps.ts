@@ -65,13 +65,20 @@ export interface Around extends Omit<Outline, 'steps'> {
   readonly sequel?: readonly Step[];
   /**
    * After the servers have lost a lock, the holder's renewal races the rival's attempt, and a holder that wins passes by luck.
-   * So its requests are held back for this share of its lease, which is too short to end the lease.
+   * So its requests are held back for as long as that cannot end its lease.
    */
-  readonly headStart?: number;
+  readonly headStart?: true;
 }
 
 /** Proving and healing a cut would use up a shorter lease. */
 const LEAST_LEASE_FOR_CUT = 2_000;
+
+/** A holder that has just entered has a whole lease. A leader may be due to renew, and a measured lease may be too long by the rival's wait. */
+const headStartOf = (application: Application, hasTakenOver: boolean): number => {
+  const { lease = 0, isLeader } = application;
+  const most = (2 * lease) / 3;
+  return Math.round(hasTakenOver ? most : isLeader ? lease / 3 : Math.min(most, 0.9 * certainLeaseOf(application)));
+};
 
 /** The holder stays through a fault, but not beyond its lease. `holder`: how its `enter` is awaited, if not any will do. */
 export const undisturbed = (
@@ -86,7 +93,7 @@ export const undisturbed = (
   const faults: Step[] =
     headStart && renews && lease >= LEAST_LEASE_FOR_CUT
       ? [
-          { ...inside, name: 'late-renewal', inject: CUT, for: Math.round(headStart * lease) },
+          { ...inside, name: 'late-renewal', inject: CUT, for: headStartOf(application, holder !== undefined) },
           { ...fault, when: NOW, limit: inside.limit },
         ]
       : [{ ...inside, ...fault }];

@@ -167,8 +167,8 @@ const afterLossOfServer = (topology: TopologyKind, why: string, fails: typeof ma
   /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology) ? holds('the servers keep their locks on disk') : fails('mutual-exclusion', why);
 
 /** A server of an unknown kind may keep its locks, and its restart may take most of a lease. */
-const headStartFor = (expect: Expectation, topology: TopologyKind, share = 1 / 3): Pick<Around, 'headStart'> =>
-  allowsViolation(expect) && topology !== 'other' ? { headStart: share } : {};
+const headStartFor = (expect: Expectation, topology: TopologyKind): Pick<Around, 'headStart'> =>
+  allowsViolation(expect) && topology !== 'other' ? { headStart: true } : {};
 
 /** A fault of the servers meets a holder. If work is due once in a period, it comes between the job and the copies that ask late. */
 const onServers = (application: Application, fault: { name: string; inject: FaultSpec }, around: Around): Story | string => {
@@ -211,9 +211,7 @@ const failover: ForApplication = (application, topology) => {
   // At just any moment, the replicas might keep an earlier holder's lock, or lack the job too. Here they have the job of a dead holder, with a lock
   // that has ended, and miss only the takeover. The new holder has a whole lease, so its renewal can wait through the promotion.
   const afterTakeover = { ...around, before: [killOfHolder(application), cut], holder: { when: RIVAL_ENTERS }, copies: 3 };
-  return (
-    cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, crash, { ...afterTakeover, ...headStartFor(expect, topology, 2 / 3) })
-  );
+  return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, crash, { ...afterTakeover, ...headStartFor(expect, topology) });
 };
 
 /** Nothing shows which of the user's servers is the primary. Each stays down until the work has gone on without it, or could have. */

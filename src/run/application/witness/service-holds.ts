@@ -22,8 +22,8 @@ export class ServiceHolds {
   readonly #workLog: Pick<WorkLog, 'record' | 'note'>;
   /** By copy, the latest last. */
   readonly #open = new Map<string, Set<ServiceHold>>();
-  /** The open holds that a rival has joined since they were last confirmed, and when it did. */
-  readonly #joinedAt = new Map<ServiceHold, Nanos>();
+  /** Each time that a hold met a rival, until that is confirmed. */
+  readonly #meetings = new Set<{ readonly hold: ServiceHold; readonly at: Nanos }>();
 
   constructor(workLog: Pick<WorkLog, 'record' | 'note'>) {
     this.#workLog = workLog;
@@ -51,7 +51,7 @@ export class ServiceHolds {
     const hold = { copy, key, owner, since: at, lane };
     const rivals = this.all.filter((other) => other.key === key);
     holds.add(hold);
-    for (const one of rivals.length > 0 ? [...rivals, hold] : []) this.#joinedAt.set(one, at);
+    for (const one of rivals.length > 0 ? [...rivals, hold] : []) this.#meetings.add({ hold: one, at });
     this.#workLog.record({ who: nameOf(hold), type: 'enter', key }, { at });
     return hold;
   }
@@ -63,7 +63,8 @@ export class ServiceHolds {
 
   /** For a witness that would have seen each end by now: confirms the holds that have outlasted the entry of a rival. */
   confirmOverlaps(now: Nanos): void {
-    for (const [hold, joinedAt] of this.#joinedAt) if (now - joinedAt >= LATE_END && this.#joinedAt.delete(hold)) this.confirm(hold, now);
+    for (const meeting of this.#meetings)
+      if (now - meeting.at >= LATE_END && this.#meetings.delete(meeting)) this.confirm(meeting.hold, now);
   }
 
   exit(hold: ServiceHold, at: Nanos): void {
@@ -80,7 +81,7 @@ export class ServiceHolds {
   }
 
   #close(hold: ServiceHold, details: Parameters<WorkLog['record']>[1]): void {
-    this.#joinedAt.delete(hold);
+    for (const meeting of this.#meetings) if (meeting.hold === hold) this.#meetings.delete(meeting);
     if (this.#open.get(hold.copy)?.delete(hold)) this.#workLog.record({ who: nameOf(hold), type: 'exit', key: hold.key }, details);
   }
 
