@@ -63,7 +63,7 @@ const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
 
 /** The first rule that fits a fault of the story decides. Stories use the faults of later rules to set the scene for those of earlier ones. */
 const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
-  ['clock-jump', ({ effects }) => (effects.movesNodeClock || effects.movesContenderClock ? 'full' : undefined)],
+  ['clock-jump', ({ effects }) => (effects.movesNodeClock || effects.movesContenderClock ? strength(effects.movesNodeClock) : undefined)],
   ['failover', ({ effects }, story) => (effects.deposesPrimary && replacesPrimary(story) ? 'full' : undefined)],
   // Independent servers have no primary. Their failover is that a minority stays down, and the others go on granting.
   [

@@ -102,6 +102,8 @@ export interface RunAttempt {
   readonly seed: string;
   readonly verdict: Verdict;
   readonly folder: string;
+  /** Holders overlapped, whether or not that counted. */
+  readonly overlapped?: true;
 }
 
 /** One run of one lock on one scenario. The same object is `result.json` and an entry of `--json`'s `runs`. */

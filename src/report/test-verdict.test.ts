@@ -73,7 +73,7 @@ it('states in a green headline what the lock does not promise', () => {
 });
 
 it('pins what the lock survives, unless that is by chance or pinned already', () => {
-  const pinOf = (facts: Partial<TestFacts>) => scorecardOf(made([...CORRECT, passed('clock-jump')], facts)).test?.pin;
+  const pinOf = (facts: Partial<TestFacts>) => scorecardOf(made([...CORRECT, passed('clock-jump'), passed('clock-skew')], facts)).test?.pin;
   expect(pinOf({})).toBe('--require holder-dies,clock-jump');
   expect(pinOf({ occasional: ['clock-jump'] })).toBe('--require holder-dies');
   expect(pinOf({ required: ['clock-jump', 'holder-dies'] })).toBeUndefined();

@@ -102,3 +102,21 @@ describe('a run with a lost lock, but without an overlap', () => {
 it.each([held, violated, unavailable, damaged, failed])('any other run is made once: $folder', async (one) => {
   expect(await outcomeOf([one])).toMatchObject({ made: 1, folder: one.folder, tries: undefined });
 });
+
+describe('a run with an overlap that does not count', () => {
+  const overlap = { check: 'mutual-exclusion', text: '', contenders: [], lines: [], counts: false } as const;
+  const overlapped = (more = {}) => ({
+    ...unproved,
+    checks: [check('mutual-exclusion', 'inconclusive', '', '', [{ ...overlap, ...more }])],
+  });
+
+  it('gives way to a violation, and never to a pass', async () => {
+    expect(await outcomeOf([overlapped(), held, violated])).toMatchObject({ exitCode: 1 });
+    expect(await outcomeOf([overlapped(), held, held])).toMatchObject({ exitCode: 3 });
+  });
+
+  it('is named by a later pass if it has an excuse', async () => {
+    const { exitCode, outcome } = await outcomeOf([overlapped({ class: 'overrun' }), held]);
+    expect([exitCode, outcome.at(-1)]).toEqual([0, expect.stringContaining('holders overlapped')]);
+  });
+});

@@ -2,7 +2,7 @@
 
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { isLostLock, stoodStill } from '../../report/outcome/open-finding.ts';
+import { hasOpenOverlap, isLostLock, sawOverlap, stoodStill } from '../../report/outcome/open-finding.ts';
 
 type Runs = readonly [RunResult, ...RunResult[]];
 
@@ -15,9 +15,9 @@ export interface RepeatOptions {
   readonly onRepeat: (line: string) => void;
 }
 
-/** The run that counts: an overlap, else a lost lock, else the latest. So no later run that holds can hide a finding. */
+/** The run that counts: a violation, else an overlap that is in doubt, else a lost lock, else the latest. So no later run that holds can hide a finding. */
 const decisiveRun = (runs: Runs): RunResult =>
-  runs.find(({ verdict }) => verdict === 'violated') ?? runs.find(isLostLock) ?? (runs.at(-1) as RunResult);
+  runs.find(({ verdict }) => verdict === 'violated') ?? runs.find(hasOpenOverlap) ?? runs.find(isLostLock) ?? (runs.at(-1) as RunResult);
 
 /** `make` makes the run with this number, from 1. A run that failed, or whose history is damaged, is not repeated. */
 export const repeatUntilAnswered = async (
@@ -40,9 +40,15 @@ export const repeatUntilAnswered = async (
 
 const combineRuns = (runs: Runs): RunResult => {
   const decisive = decisiveRun(runs);
-  const tries = runs.map(({ seed, verdict, folder }) => ({ seed, verdict, folder }));
+  const tries = runs.map((run) => ({
+    seed: run.seed,
+    verdict: run.verdict,
+    folder: run.folder,
+    ...(sawOverlap(run) && { overlapped: true as const }),
+  }));
   if (decisive.verdict !== 'inconclusive') return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
-  const result = isLostLock(decisive) ? `two never met: ${list(runs.map(({ verdict }) => verdict))}` : 'no run proved anything';
+  const doubt = hasOpenOverlap(decisive) ? 'no run confirmed the overlap' : isLostLock(decisive) && 'two never met';
+  const result = doubt ? `${doubt}: ${list(runs.map(({ verdict }) => verdict))}` : 'no run proved anything';
   const failures = runs.flatMap(({ failure }, index) =>
     failure === undefined || runs[index] === decisive ? [] : [`Run ${index + 1} failed: ${failure}`],
   );
@@ -52,4 +58,4 @@ const combineRuns = (runs: Runs): RunResult => {
 const earlierRunsInWords = (runs: Runs): string =>
   runs.some(isLostLock)
     ? 'In an earlier run the lock was lost too, but no second holder entered.'
-    : `Before this run, ${plural(runs.length - 1, 'run')} proved nothing.`;
+    : `Before this run, ${plural(runs.length - 1, 'run')} proved nothing${runs.slice(0, -1).some(sawOverlap) ? ', although holders overlapped' : ''}.`;

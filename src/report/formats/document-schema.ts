@@ -147,7 +147,7 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   folder: z.string(),
   tries: z.exactOptional(
     z
-      .array(z.looseObject({ seed: z.string(), verdict, folder: z.string() }))
+      .array(z.looseObject({ seed: z.string(), verdict, folder: z.string(), overlapped: z.exactOptional(z.literal(true)) }))
       .describe('all runs of it, if it was repeated because one proved nothing'),
   ),
   failure: z.exactOptional(z.string().describe('an error of the run itself')),

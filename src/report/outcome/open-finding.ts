@@ -18,3 +18,22 @@ export const stoodStill = (result: RunResult): boolean => stallOf(result) !== un
 /** What an inconclusive run has found all the same, as a sentence. A later run that holds must not hide it. */
 export const findingOf = (result: RunResult): string | undefined =>
   isLostLock(result) ? 'The lock was lost, and only luck kept a second holder out.' : stallOf(result)?.text;
+
+/** The overlaps that fail a run, or leave it in doubt. */
+const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
+  checks.find(({ name, verdict }) => name === 'mutual-exclusion' && (verdict === 'fail' || verdict === 'inconclusive'))?.findings ?? [];
+
+/** In this run, or in an earlier try. */
+export const sawOverlap = (result: RunResult): boolean =>
+  overlapsOf(result).length > 0 || result.tries?.some(({ overlapped }) => overlapped) === true;
+
+/** An overlap that counts, or that only ended too soon for that. Other overlaps have an excuse, such as a busy machine. */
+export const hasOpenOverlap = (result: RunResult): boolean =>
+  result.verdict === 'inconclusive' && overlapsOf(result).some((overlap) => overlap.counts || overlap.class === undefined);
+
+/** Why a run that holds does not show that the lock survives, as a clause. */
+export const luckOf = (result: RunResult): string | undefined => {
+  if (result.verdict !== 'holds') return undefined;
+  if (sawOverlap(result)) return 'holders overlapped in an earlier try';
+  return result.checks.some(({ values }) => values['leftFirst'] === 1) ? 'the holder left before a rival asked' : undefined;
+};

@@ -22,14 +22,32 @@ const skip = (scenario: string, more: Partial<SkippedRun> = {}): SkippedRun => (
 const LOST = { checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUnmet: 1 } }] };
 
 it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
-  ['survives: clock-jump. Not run: clock-skew', 'clock-jump', [passed('clock-jump')]],
+  ['survives: clock-jump, clock-skew', 'clock-jump', [passed('clock-jump'), passed('clock-skew')]],
+  ['not tested: clock-skew was not selected. Passed: clock-jump', 'clock-jump', [passed('clock-jump')]],
+  ['not tested: clock-skew needs renewal. Passed: clock-jump', 'clock-jump', [passed('clock-jump')], [skip('clock-skew')]],
   [
-    'survives: aof-restart. No proof: crash-restart. Skipped: aof-slow-disk',
+    'not tested: clock-jump needs renewal. Passed, but too mild to tell: clock-skew',
+    'clock-jump',
+    [passed('clock-skew', { topology: 'other' })],
+    [skip('clock-jump')],
+  ],
+  [
+    'not tested: crash-restart passed, but holders overlapped in an earlier try',
+    'server-restart',
+    [passed('crash-restart', { tries: [{ seed: '1', verdict: 'inconclusive', folder: '', overlapped: true }] })],
+  ],
+  [
+    'not tested: crash-restart passed, but the holder left before a rival asked',
+    'server-restart',
+    [passed('crash-restart', { checks: [{ ...check('coverage', 'pass', '', ''), values: { leftFirst: 1 } }] })],
+  ],
+  [
+    'not tested: crash-restart proved nothing. Passed: aof-restart. Skipped: aof-slow-disk',
     'server-restart',
     [passed('aof-restart'), unproved('crash-restart')],
     [skip('aof-slow-disk')],
   ],
-  ['survives: aof-restart. Not run: crash-restart, aof-slow-disk', 'server-restart', [passed('aof-restart')]],
+  ['not tested: crash-restart was not selected. Passed: aof-restart', 'server-restart', [passed('aof-restart')]],
   ['survives: mine', 'failover', [passed('mine', { asked: { question: 'failover' } })]],
   [
     'limit: holders overlap in crash-restart (1 passed, 1 skipped)',

@@ -5,7 +5,7 @@ import { grouped } from '../../model/grouped.ts';
 import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
 import { serversInWords } from '../outcome/limits.ts';
-import { findingOf } from '../outcome/open-finding.ts';
+import { findingOf, luckOf, sawOverlap } from '../outcome/open-finding.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
@@ -73,14 +73,24 @@ const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | 
   asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
 
 const hasPassed = ({ failureClass, status, result }: ScoredRun): boolean =>
-  failureClass === undefined && status === 'passed' && result.verdict !== 'inconclusive' && result.verdict !== 'unknown';
+  failureClass === undefined && status === 'passed' && !luckOf(result) && result.verdict !== 'inconclusive' && result.verdict !== 'unknown';
 const isUnproved = (run: ScoredRun): boolean => run.failureClass === undefined && !hasPassed(run);
 
 /** A lock that grants nothing has not survived, even if no lock could do better. */
 const provesSurvival = (run: ScoredRun): boolean => hasPassed(run) && run.result.verdict !== 'unavailable' && !askedIn(run)?.mild;
 
-/** No other scenario gives the contenders another clock, so a lock has not survived that question without it. */
-const isIndispensable = ({ scenario }: SkippedRun): boolean => scenario === 'clock-skew';
+/** No other built-in scenario can stand in for these. The others of their question have a milder fault, or servers that are set up to bear it. */
+const DECIDING: readonly string[] = [
+  'kill-holder',
+  'pause-holder',
+  'cut-off-holder',
+  'crash-restart',
+  'failover',
+  'clock-jump',
+  'clock-skew',
+];
+
+const isBuiltIn = ({ result }: ScoredRun): boolean => BUILT_IN_QUESTIONS.some(({ scenario }) => scenario === result.scenario);
 
 const labelOf = ({ result, word }: ScoredRun, failureClass: FailureClass): string =>
   `${LABELS[failureClass]}${testStatusOf(result) !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
@@ -160,17 +170,35 @@ export const answersOf = ({
     runs: runs.filter((run) => askedIn(run)?.question === id),
     skipped: skipped.filter((run) => askedInSkip(run)?.question === id),
     notRun: [
-      ...new Set(builtIn.flatMap(({ question, scenario, mild }) => (question === id && !mild && !known.has(scenario) ? scenario : []))),
+      ...new Set(
+        builtIn.flatMap(({ question, scenario, mild }) =>
+          question === id && (!mild || DECIDING.includes(scenario)) && !known.has(scenario) ? scenario : [],
+        ),
+      ),
     ],
   });
 
+  const decides = (name: string): boolean => DECIDING.includes(name) && builtIn.some(({ scenario }) => scenario === name);
+  const isNeeded = (run: ScoredRun): boolean => !askedIn(run)?.mild || decides(run.result.scenario);
+
+  const survives = ({ runs: own, skipped: left, notRun }: QuestionRuns): boolean => {
+    const proofs = own.filter(provesSurvival);
+    const passed = own.filter(hasPassed).map(({ result }) => result.scenario);
+    const isOpen = (run: ScoredRun): boolean =>
+      isSuspect(run) || (isNeeded(run) && (!passed.includes(run.result.scenario) || (isUnproved(run) && sawOverlap(run.result))));
+    const lacksDeciding = [...left.map(({ scenario }) => scenario), ...notRun].some(decides) && proofs.every(isBuiltIn);
+    return proofs.length > 0 && !own.some(isOpen) && !lacksDeciding;
+  };
+
   /** The first reason that applies, and then the other scenarios of the question. */
   const whyOpen = (id: QuestionId, evidence: QuestionRuns): Part[] => {
-    const unproved = evidence.runs.filter((run) => isUnproved(run) && (!askedIn(run)?.mild || isSuspect(run)));
-    const [unselected] = evidence.notRun;
-    const skip = unproved.length === 0 && unselected === undefined ? evidence.skipped.find((run) => !askedInSkip(run)?.mild) : undefined;
+    const unproved = evidence.runs.filter((run) => isUnproved(run) && (isNeeded(run) || isSuspect(run)));
+    const unselected = evidence.notRun.find(decides) ?? evidence.notRun[0];
+    const mainSkip = evidence.skipped.find(({ scenario }) => decides(scenario)) ?? evidence.skipped.find((run) => !askedInSkip(run)?.mild);
+    const skip = unproved.length === 0 && unselected === undefined ? mainSkip : undefined;
     const reason = (): Part[] => {
-      if (unproved.length > 0) return [...namesOf(unproved), ' proved nothing'];
+      const luck = unproved.length === 1 && unproved[0] && luckOf(unproved[0].result);
+      if (unproved.length > 0) return [...namesOf(unproved), luck ? ` passed, but ${luck}` : ' proved nothing'];
       if (unselected !== undefined) return [{ name: unselected }, isIncomplete ? ' was not run' : ' was not selected'];
       return [skip ? skipInWords(skip) : otherServersFor(id, runs)];
     };
@@ -185,8 +213,7 @@ export const answersOf = ({
     const failure = failureIn(evidence.runs);
     if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
     const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
-    if (!evidence.runs.some(provesSurvival) || evidence.runs.some(isSuspect) || evidence.skipped.some(isIndispensable))
-      return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
+    if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
   });
   const others = otherScenarios(evidenceOf(undefined));
