@@ -7,6 +7,7 @@ import { renderJson } from './formats/json.ts';
 import { renderJunit } from './formats/junit.ts';
 import { renderMarkdown } from './formats/markdown.ts';
 import { mergeParts } from './outcome/merge-parts.ts';
+import { verdictInWords } from './outcome/verdict-in-words.ts';
 import type { Reported } from './report.ts';
 import { result } from './result.fixture.ts';
 import { headlineInWords } from './scorecard/headline.ts';
@@ -41,6 +42,7 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
   ['a sweep that does not apply', [], { sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no links' } }, 0],
   ['a bug', [BUG, STALL], {}, 1],
   ['a bug that its scenario tolerates', [{ ...BUG, asExpected: true, exitCode: 0 }], {}, 1],
+  ['a tolerated failure of unknown cause', [{ ...BUG, causeUnknown: true, asExpected: true, exitCode: 0 }], {}, 1],
   ['a limit that its scenario tolerates', [{ ...LIMIT, asExpected: true, exitCode: 0 }], {}, 0],
   ['a bug beside an ignored one', [BUG, STALL], { ignored: ['mutual-exclusion:split-brain'] }, 2],
   ['a failure of unknown cause', [{ ...BUG, causeUnknown: true }], { ignored: ['mutual-exclusion:split-brain'] }, 1],
@@ -119,4 +121,15 @@ it('says how many requests the sweep has left out', () => {
 it('says what an early end has left untested', () => {
   const { test, scope } = scorecardOf(made([BUG], { endedBy: 'baseline', unfinished: ['latency'] }));
   expect([test?.exitCode, scope.questions[0]]).toEqual([1, expect.stringMatching(/ended early. Not tested: latency.$/)]);
+});
+
+it.each([
+  [LIMIT, 'limits', 'a limit'],
+  [PRECAUTION, 'precautions', 'a missing precaution'],
+  [BUG, 'bugs', 'a bug'],
+  [{ ...BUG, asExpected: true, exitCode: 0 }, 'bugs', 'a bug'],
+])('gives a run the same class in test, report and check (%#)', (one, group, words) => {
+  const cards = [made([one]), { runs: [one], skipped: [] }].map(scorecardOf);
+  expect(cards.map(({ groups }) => groups[0]?.name)).toEqual([group, group]);
+  expect(verdictInWords(one)).toEqual({ word: 'NOT SAFE', remark: expect.stringContaining(words) });
 });

@@ -9,7 +9,7 @@ import { SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { LABELS } from '../../report/scorecard/answers.ts';
-import { inTest, scoredRun } from '../../report/scorecard/scored-run.ts';
+import { scoredRun, statusInTest } from '../../report/scorecard/scored-run.ts';
 import type { RunOutcome } from '../../report/terminal/batch-progress.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
@@ -52,8 +52,8 @@ export class TestRecord {
   }
 
   readonly outcomeOf = (result: RunResult): RunOutcome => {
-    const { failureClass, word, status } = inTest(scoredRun(result, 0), this.rules);
-    return { status, words: failureClass ? LABELS[failureClass] : word.toLowerCase() };
+    const run = scoredRun(result, 0);
+    return { status: statusInTest(run, this.rules), words: run.failureClass ? LABELS[run.failureClass] : run.word.toLowerCase() };
   };
 
   /** `isStopping`: the command is ending. */

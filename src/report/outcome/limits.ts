@@ -10,10 +10,6 @@ type OnServers = Pick<RunResult, 'topology'>;
 /** Logs have no lock. */
 export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean => lock !== '' && !LOCKS.some(({ name }) => name === lock);
 
-/** The built-in lock of the same kind also fails in this scenario. */
-export const failsForEveryLockOfItsKind = (result: RunResult): boolean =>
-  result.mistakes?.length === 0 && !result.causeUnknown && isCustomLock(result);
-
 /** `one Redis and Sentinel`. One ZooKeeper is not named beside a ZooKeeper ensemble. Empty for logs. */
 export const serversInWords = (runs: readonly OnServers[]): string => {
   const all = new Set(runs.flatMap(({ topology }) => topology || []));

@@ -1,11 +1,12 @@
 /** The words that every report has for how a run came out. docs/verdicts.md explains them. */
 
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
+import { type FailureClass, failureClassOf, isTooSlow } from '../../judge/verdict/failure-class.ts';
 import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { CheckName } from '../../model/failures.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
-import { failsForEveryLockOfItsKind, isCustomLock } from './limits.ts';
+import { isCustomLock } from './limits.ts';
 
 export const VERDICT_WORDS = {
   violated: 'NOT SAFE',
@@ -37,22 +38,36 @@ export const VERDICT_COLOURS = {
 export const verdictWord = (run: RunResult): VerdictWord => {
   if (run.accepted !== undefined) return 'ACCEPTED';
   if (isDataSafe(run)) return 'DATA SAFE';
-  if (run.verdict === 'violated' && run.asExpected) return 'KNOWN UNSAFE';
-  if (run.verdict === 'unavailable' && missedOnlyLimits(run)) return 'TOO SLOW';
+  if (run.verdict === 'violated' && run.asExpected && !isToleratedMistake(run)) return 'KNOWN UNSAFE';
+  if (isTooSlow(run)) return 'TOO SLOW';
   // A log from another tool has no faults in it, so it does not show that the lock is safe.
   if (run.verdict === 'holds' && run.lock === '') return 'NO OVERLAP SEEN';
   return VERDICT_WORDS[run.verdict];
 };
 
-/** The lock went on working, and only missed a threshold. */
-const missedOnlyLimits = ({ checks }: RunResult): boolean => {
-  const failed = checks.filter(({ findings }) => findings.some(({ counts }) => counts));
-  return failed.length > 0 && failed.every(({ name }) => name === 'thresholds');
-};
+/** The judge's class. Reports name it for a custom lock, unless the overlap did no harm. */
+export const classOf = (run: RunResult): FailureClass | undefined =>
+  isCustomLock(run) && (run.accepted !== undefined || !isDataSafe(run)) ? failureClassOf(run) : undefined;
+
+/** The scenario tolerates the failure, since a correct lock may show it too. But here it was no limit, and nobody has accepted it. */
+export const isToleratedMistake = (run: RunResult): boolean =>
+  run.asExpected && run.accepted === undefined && alternativesIn(run.expected)[0] === 'holds' && (classOf(run) ?? 'limit') !== 'limit';
 
 /** A custom lock failed, and so does every lock of its kind. */
-export const hitsLimit = (run: RunResult): boolean =>
-  !run.asExpected && ['NOT SAFE', 'UNAVAILABLE'].includes(verdictWord(run)) && failsForEveryLockOfItsKind(run);
+export const hitsLimit = (run: RunResult): boolean => !run.asExpected && classOf(run) === 'limit';
+
+/** A limit or a missing precaution is never red. */
+export const colourOf = (run: RunResult): Colour => {
+  const [colour, failureClass] = [VERDICT_COLOURS[verdictWord(run)], classOf(run)];
+  return colour === 'red' && (failureClass === 'limit' || failureClass === 'precaution') ? 'yellow' : colour;
+};
+
+const CLASSES_IN_WORDS: Partial<Record<FailureClass, string>> = {
+  bug: 'a bug',
+  'cause-unknown': 'cause unknown',
+  precaution: 'a missing precaution',
+  limit: 'a limit of this kind of lock',
+};
 
 /** A custom lock is expected to hold. What its scenario or a baseline tolerates beside that is a long list of check names. */
 export const expectedInWords = (run: RunResult): string =>
@@ -66,15 +81,22 @@ export const verdictInWords = (run: RunResult): { readonly word: VerdictWord; re
   const isForeign = lock === '';
   if (isKnownBroken(run)) return { word, remark: `this lock is known to be broken (violated; accept it by ${ACCEPTING})` };
   if (!asExpected && isForeign && expected === 'holds') return { word, remark: '' };
+  const failureClass = run.causeUnknown ? 'cause-unknown' : classOf(run);
+  const named = failureClass && CLASSES_IN_WORDS[failureClass];
+  if (named && isToleratedMistake(run)) return { word, remark: `${named} (${verdict}; this scenario tolerates it: exit ${run.exitCode})` };
   if (!asExpected) {
     const expectation = verdict === 'violated' ? `(violated; expected: ${expected})` : `(expected: ${expected})`;
-    if (run.causeUnknown) return { word, remark: `cause unknown ${expectation}` };
-    return { word, remark: hitsLimit(run) ? `a limit of this kind of lock ${expectation}` : expectation };
+    return { word, remark: named ? `${named} ${expectation}` : expectation };
   }
   if (accepted !== undefined) return { word, remark: `${accepted} (${verdict})` };
   if (word === 'DATA SAFE') return { word, remark: 'two were inside, and no update was lost (violated, as expected)' };
   if (verdict !== 'violated') return { word, remark: isForeign ? '' : `(as expected of a lock on ${topologyInWords(topology)})` };
-  return { word, remark: isForeign ? '(violated, as expected)' : `${whyExpected(run)} (violated, as expected: exit ${run.exitCode})` };
+  return {
+    word,
+    remark: isForeign
+      ? '(violated, as expected)'
+      : `${(isCustomLock(run) && run.mistakes && named) || whyExpected(run)} (violated, as expected: exit ${run.exitCode})`,
+  };
 };
 
 /** `NOT SAFE:` before a clause, `SAFE` before parentheses. */

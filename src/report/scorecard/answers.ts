@@ -1,17 +1,19 @@
 /** Answers the questions about one custom lock from its runs, and says why a question is open. */
 
+import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { grouped } from '../../model/grouped.ts';
 import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
+import type { RunResult } from '../../model/verdict.ts';
 import { serversInWords } from '../outcome/limits.ts';
 import { findingOf, luckOf, sawOverlap } from '../outcome/open-finding.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
-import type { Colour } from '../outcome/verdict-in-words.ts';
+import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
-import { FAILURE_CLASSES, type FailureClass, type ScoredRun } from './scored-run.ts';
+import type { ScoredRun } from './scored-run.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
@@ -92,8 +94,10 @@ const DECIDING: readonly string[] = [
 
 const isBuiltIn = ({ result }: ScoredRun): boolean => BUILT_IN_QUESTIONS.some(({ scenario }) => scenario === result.scenario);
 
+const isExcused = (result: RunResult): boolean => testStatusOf(result) === 'passed' && !isToleratedMistake(result);
+
 const labelOf = ({ result, word }: ScoredRun, failureClass: FailureClass): string =>
-  `${LABELS[failureClass]}${testStatusOf(result) !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
+  `${LABELS[failureClass]}${!isExcused(result) ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
 
 /** The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run failed. */
 const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns | 'question'> | undefined => {
@@ -110,7 +114,7 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns 
     const start = label === worst.label ? harm : `${label}: ${harm}`;
     return [`${start} in `, ...namesOf(same.map(({ run }) => run)), ...(reason === undefined ? [] : [` (${reason})`])];
   });
-  const isAccepted = failures.every(({ run }) => testStatusOf(run.result) === 'passed');
+  const isAccepted = failures.every(({ run }) => isExcused(run.result));
   const colour = ['bug', 'cause-unknown'].includes(worst.outcome) && worst.run.status !== 'passed' ? 'red' : 'yellow';
   return { outcome: worst.outcome, isAccepted, colour, label: worst.label, parts: joined(sentences, '; ') };
 };

@@ -1,10 +1,11 @@
 /** The groups of a scorecard, as data: every report shows the same groups in the same order. */
 
+import { type FailureClass, hasFailed } from '../../judge/verdict/failure-class.ts';
 import { duration } from '../../model/phrases.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
-import type { Colour, VerdictWord } from '../outcome/verdict-in-words.ts';
-import { type FailureClass, hasFailed, type ScoredRun } from './scored-run.ts';
+import { type Colour, isToleratedMistake, type VerdictWord } from '../outcome/verdict-in-words.ts';
+import type { ScoredRun } from './scored-run.ts';
 
 export type GroupName =
   | 'bugs'
@@ -40,7 +41,7 @@ export interface GroupDefinition {
 const failedAs =
   (failureClass: FailureClass) =>
   (run: ScoredRun): boolean =>
-    hasFailed(run.result) && run.failureClass === failureClass;
+    (hasFailed(run.result) || isToleratedMistake(run.result) || run.status === 'failed') && run.failureClass === failureClass;
 
 const passedAs =
   (word: VerdictWord) =>

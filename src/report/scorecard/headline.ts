@@ -1,4 +1,6 @@
 /** The answer of a command in one sentence. It never denies a mistake that a result holds, accepted or not. */
+
+import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { plural } from '../../model/phrases.ts';
 import { QUESTION_IDS } from '../../model/question.ts';
 import { isCustomLock } from '../outcome/limits.ts';
@@ -7,7 +9,7 @@ import type { Colour } from '../outcome/verdict-in-words.ts';
 import { isSuspect } from './answers.ts';
 import { scenariosOf } from './entries.ts';
 import type { GroupName } from './groups.ts';
-import type { FailureClass, ScoredRun } from './scored-run.ts';
+import type { ScoredRun } from './scored-run.ts';
 
 export interface Headline {
   readonly colour: Colour;

@@ -1,21 +1,17 @@
 /** One run as a scorecard shows it: its word, its sign, and the reason in a sentence or two. */
 
+import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
-import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { failsForEveryLockOfItsKind, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
+import { LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { mistakeInWords } from '../outcome/mistake-in-words.ts';
 import { findingOf } from '../outcome/open-finding.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
-import { type Colour, hitsLimit, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
+import { type Colour, classOf, colourOf, hitsLimit, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
-
-/** Whose fault a failure of a custom lock is, the worst first. */
-export const FAILURE_CLASSES = ['bug', 'cause-unknown', 'too-slow', 'precaution', 'limit'] as const;
-export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
 export interface ScoredRun {
   readonly result: RunResult;
@@ -57,50 +53,32 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
 export const classInWords = (result: RunResult, mistakes: readonly Mistake[]): string[] =>
   hitsLimit(result) ? [`${limitsInWords([result])}: ${result.scenario}. ${LIMIT_IN_WORDS}`] : mistakes.flatMap(mistakeInWords);
 
-/**
- * A violation is real even in a run that an error cut short, but a standstill is not. A run that lacks an expected violation proves nothing. So
- * a failure always has the exit code of one, unless an error has a code that comes first.
- */
-export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean =>
-  !asExpected && (verdict === 'violated' ? exitCode !== EXIT.inconclusive : verdict === 'unavailable' && exitCode === EXIT.unavailable);
-
-const failureClassOf = (result: RunResult, word: VerdictWord, mistakes: readonly Mistake[]): FailureClass | undefined => {
-  const isTolerated = word === 'KNOWN UNSAFE' || (word === 'ACCEPTED' && ['violated', 'unavailable'].includes(result.verdict));
-  if (!isCustomLock(result) || !(hasFailed(result) || isTolerated)) return undefined;
-  if (word === 'TOO SLOW') return 'too-slow';
-  if (failsForEveryLockOfItsKind(result)) return 'limit';
-  return mistakes[0]?.kind ?? (word === 'KNOWN UNSAFE' && !result.mistakes ? 'cause-unknown' : 'bug');
-};
-
 export const scoredRun = (result: RunResult, index: number): ScoredRun => {
   const word = verdictWord(result);
   const mistakes = word === 'TOO SLOW' ? [] : mistakesOf(result);
   const why = mistakes[0]?.text ?? whyOf(result, word);
-  const failureClass = failureClassOf(result, word, mistakes);
-  const isNoBug = word === 'NOT SAFE' && (failureClass === 'limit' || failureClass === 'precaution');
+  const failureClass = classOf(result);
   return {
     result,
     index,
     word,
     ...(failureClass && { failureClass }),
-    colour: isNoBug ? 'yellow' : VERDICT_COLOURS[word],
+    colour: colourOf(result),
     status: testStatusOf(result),
     why: result.accepted === undefined ? why : `${result.accepted}. ${why}`,
     mistakes,
   };
 };
 
-/**
- * `test` passes a limit, a missing precaution and an ignored bug. Any other bug fails it, even in a scenario that tolerates the violation.
- * A required question fails by itself, and not through its runs.
- */
-export const inTest = (run: ScoredRun, { ignored }: Pick<TestFacts, 'ignored'>): ScoredRun => {
-  const { failureClass, mistakes, word, result, index } = run;
+/** `test` goes by a run's class, and not by what its scenario tolerates. A required question fails by itself, and not through its runs. */
+export const statusInTest = (
+  { failureClass, mistakes, status, result }: ScoredRun,
+  { ignored }: Pick<TestFacts, 'ignored'>,
+): TestStatus => {
+  if (!failureClass || result.accepted !== undefined) return status;
   const isIgnored = failureClass === 'bug' && mistakes.length > 0 && mistakes.every(({ name }) => ignored.includes(name));
-  if (failureClass === 'limit' || failureClass === 'precaution' || isIgnored) return { ...run, status: 'passed' };
-  const isToleratedBug = word === 'KNOWN UNSAFE' && mistakes[0]?.kind === 'bug';
-  return isToleratedBug ? scoredRun({ ...result, asExpected: false, exitCode: EXIT.violated }, index) : run;
+  return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? 'passed' : 'failed';
 };
 
 export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>
-  runs.map(scoredRun).map((run) => (test ? inTest(run, test) : run));
+  runs.map(scoredRun).map((run) => (test ? { ...run, status: statusInTest(run, test) } : run));

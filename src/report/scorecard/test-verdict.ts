@@ -1,4 +1,6 @@
 /** The answer of `test`: whether the lock has something to fix, and what is left to try. */
+
+import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { EXIT } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
@@ -7,7 +9,7 @@ import type { Answer } from './answers.ts';
 import { partsInWords } from './answers.ts';
 import { scenariosOf } from './entries.ts';
 import type { Headline } from './headline.ts';
-import type { FailureClass, ScoredRun } from './scored-run.ts';
+import type { ScoredRun } from './scored-run.ts';
 
 /** A reason for a red test that no single run shows. */
 export interface Objection {

@@ -1,7 +1,7 @@
 /** The last lines of a report: the verdict, whether it was expected, and where the history is. */
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { colonBefore, VERDICT_COLOURS, type VerdictWord, verdictInWords } from '../outcome/verdict-in-words.ts';
+import { colonBefore, colourOf, VERDICT_COLOURS, type VerdictWord, verdictInWords } from '../outcome/verdict-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -20,7 +20,7 @@ export const drawFooter = (result: RunResult, style: Style, history: string): st
 export const drawVerdict = (result: RunResult, style: Style): string[] => {
   const { word, remark } = verdictInWords(result);
   const colon = colonBefore(remark);
-  const start = `   Verdict  ${style.bold(paintVerdict(word, style, word + colon))}`;
+  const start = `   Verdict  ${style.bold(style[colourOf(result)](word + colon))}`;
   const rest = style.text(remark);
   if (rest === '') return [start];
   const gap = colon === '' ? '  ' : ' ';

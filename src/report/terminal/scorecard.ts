@@ -141,7 +141,7 @@ const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): s
   if (!hasOnlyLimits(groups)) return [];
   if (isPartial) return wrap(RUN_ALL_FIRST, style.width, ' ');
   return [
-    ...wrap('The command fails until you accept these limits. Add this once, right after `run`:', style.width, ' '),
+    ...wrap('`test` passes these limits. `run` fails until you accept them. Add this once, right after `run`:', style.width, ' '),
     `   ${style.bold("--baseline accepted.yaml --update-baseline --reason 'YOUR REASON'")}`,
     ...wrap('From then on, pass only --baseline accepted.yaml.', style.width, ' '),
   ];
