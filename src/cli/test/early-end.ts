@@ -18,7 +18,9 @@ export const bugsOf = (result: RunResult) => {
 export const endsTest = (result: RunResult, story: Story, ignored: readonly string[]): boolean => {
   if (provokes(story) || result.accepted !== undefined) return false;
   const earlyBreaches = result.checks.flatMap(({ findings }) => findings.map(({ breach, withoutFault }) => withoutFault && breach?.name));
-  return bugsOf(result).some(({ name }) => !ignored.includes(name) && (isFaultless(story) || earlyBreaches.includes(name)));
+  return bugsOf(result).some(
+    ({ name }) => !ignored.includes(name) && (isFaultless(story) || earlyBreaches.some((early) => early === name)),
+  );
 };
 
 /**

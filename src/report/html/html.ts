@@ -3,13 +3,14 @@
  * search need scripts, because many CI servers block them.
  */
 import { readFileSync } from 'node:fs';
+import { hasFailed } from '../../judge/verdict/failure-class.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import { reportPagePath } from '../../servers/runtime/package-root.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, nameOn, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
-import { hasFailed, type ScoredRun } from '../scorecard/scored-run.ts';
+import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
 import { headerOf, questionsOf, ratesOf, skippedOf } from './overview.ts';

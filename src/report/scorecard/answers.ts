@@ -150,6 +150,7 @@ const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): string => 
   // With `--on etcd` the selected scenarios may all have run on one etcd, so the option alone may not be what is missing.
   if (other && used.some((one) => one === `${other}-single`)) return `needs the scenario ${askedOn(other)?.scenario} with --on ${other}`;
   if (other) return `needs --on ${other}`;
+  if (id === 'clock-jump') return "no server's clock jumped";
   return `no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`;
 };
 

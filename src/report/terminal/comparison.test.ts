@@ -28,8 +28,9 @@ it('gives each custom lock a column, and names its bugs', () => {
 
      a.mjs
        These runs name no bug and no missing precaution.
-       Not tested: the work outlasts the lease; the holder dies; the holder is cut off; a
-       request is slow or lost; a server restarts; the servers fail over; a clock jumps.
+       Not tested: the work outlasts the lease; the holder dies; the holder is paused; the
+       holder is cut off; a request is slow or lost; a server restarts; the servers fail over;
+       a clock jumps.
 
      b.mjs
        Bug: It deletes another holder's key (late-release).

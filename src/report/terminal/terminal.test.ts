@@ -244,7 +244,10 @@ describe('the report', () => {
     ['KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)', { checks: fenced({ rolledBack: 1, lost: 1 }) }],
     ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds', checks: fenced({ fencedOff: 1 }) }],
     ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds' }],
-    ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds', lock: 'node worker.mjs', mistakes: ['release'] }],
+    [
+      'NOT SAFE: a bug (violated; expected: holds)',
+      { asExpected: false, expected: 'holds', lock: 'node worker.mjs', mistakes: ['release'] },
+    ],
     [
       'NOT SAFE: a limit of this kind of lock (violated; expected: holds)',
       { asExpected: false, expected: 'holds', lock: 'node worker.mjs', mistakes: [] },
