@@ -51,6 +51,25 @@ export class InfrastructureError extends RedlockChaosError {
   readonly exitCode = EXIT.infrastructure;
 }
 
+/** A bug of redlock-chaos itself. Exit 4. */
+export class InternalError extends InfrastructureError {
+  constructor(cause: unknown) {
+    super(`internal error (please report it): ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** Gets an internal error that has spoiled one run. The command goes on with its other runs. */
+export type OnInternalError = (error: InternalError) => void;
+
+/** A handler for `catch` that reports an internal error, and throws any other named error again. */
+export const reportingTo =
+  (report: OnInternalError) =>
+  (error: unknown): undefined => {
+    if (error instanceof InternalError) report(error);
+    else if (error instanceof RedlockChaosError) throw error;
+    else report(new InternalError(error));
+  };
+
 /** Something did not happen in time. The caller may handle this; otherwise exit 4. */
 export class TooLateError extends InfrastructureError {}
 

@@ -126,7 +126,7 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
       for await (const find of hunt({ ...options, tally, onTally })) await onFind(find);
     }
   }
-  const summary = { seed, tally, known, finds };
+  const summary = { seed, tally, known, finds, failure: bed.record.runs.failure };
   const exitCode = exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
   const data = { ...summaryAsData(summary), ...(flags.shard && { huntPart: { ...flags.shard, lock: lock.name, topology, exitCode } }) };
   process.stdout.write(flags.json ? `${JSON.stringify(data, null, 2)}\n` : summaryInWords(summary, terminalOptions()));

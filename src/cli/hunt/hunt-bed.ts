@@ -48,7 +48,7 @@ export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis =>
   return time;
 };
 
-export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock'> {
+export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock' | 'record' | 'onInternalError'> {
   readonly runner: StoryRunner;
   readonly jobs: number;
   /** For trials, which mostly wait. */
@@ -68,16 +68,19 @@ export const onHuntBed = async (
   const [time, environment] = [timeLimitOf(flags), flags.env ?? {}];
   const jobsIn = jobsOf(flags);
   await using context = new CommandContext(flags);
-  const { clock, progress, signal, pool } = context;
+  const { clock, progress, signal, pool, record, onInternalError } = context;
   const { cells, compose, deployment } = await prepareRuns(await select(context), context);
   const [cell] = cells as [Cell];
-  using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool });
+  using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool, onInternalError });
   const timeLeft = (): Millis => Math.max(0, time - millis(clock.now()));
   using deadline = withDeadline(timeLeft(), signal);
   const jobs = jobsIn(deployment.mode);
   const { admit } = new Scheduler(jobs);
   // Drawn schedules have short leases, so no further ones start while the machine has room.
-  const exitCode = await work({ flags, progress, clock, runner, jobs: jobs.least, admit, signal: deadline.signal, timeLeft }, cell);
+  const exitCode = await work(
+    { flags, progress, clock, record, onInternalError, runner, jobs: jobs.least, admit, signal: deadline.signal, timeLeft },
+    cell,
+  );
   const { reason } = signal;
   process.exitCode = reason instanceof RedlockChaosError ? reason.exitCode : exitCode;
 };

@@ -80,6 +80,8 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
 };
 
 export interface HuntSummary {
+  /** The internal errors that spoiled some runs. */
+  readonly failure?: string | undefined;
   readonly seed: string;
   readonly tally: HuntTally;
   readonly known: number;
@@ -120,7 +122,7 @@ export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): str
 /** Trials and drawn runs that proved something. */
 const provedIn = ({ judged, sweep }: HuntTally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
 
-export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, options: TerminalOptions): string => {
+export const summaryInWords = ({ failure, seed, tally, known, finds }: HuntSummary, options: TerminalOptions): string => {
   const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
   const style = styleOf(options);
   const hasAnswer = provedIn(tally) > 0 && undecided.length === 0;
@@ -140,6 +142,7 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
     undecided.length > 0 &&
       `There was no time to repeat ${plural(undecided.length, 'failure')} that the lock or a busy machine may have caused. --resume begins there.`,
     judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
+    failure !== undefined && `Failed: ${failure}`,
     runs === 0 && !sweep && doubt === undefined && 'It ended before its first run did.',
     finds.length === 0 &&
       hasAnswer &&
@@ -151,7 +154,8 @@ export const summaryInWords = ({ seed, tally, known, finds }: HuntSummary, optio
 export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXIT.unavailable : EXIT.violated);
 
 /** `before`: the tally with which the hunt was resumed. */
-export const exitCodeOfHunt = ({ tally, finds }: HuntSummary, before: HuntTally): number => {
+export const exitCodeOfHunt = ({ tally, finds, failure }: HuntSummary, before: HuntTally): number => {
+  if (failure !== undefined) return combineExitCodes([EXIT.infrastructure, ...finds.map(exitCodeOf)]);
   if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
   return provedIn(tally) > provedIn(before) && tally.undecided.length === 0 ? EXIT.asExpected : EXIT.inconclusive;
 };
@@ -178,8 +182,10 @@ export const summaryAsData = ({
   tally: { runs, judged, shared, unconfirmed, undecided, tried, nearest, sweep },
   known,
   finds,
+  failure,
 }: HuntSummary): object => ({
   seed,
+  ...(failure !== undefined && { failure }),
   runs,
   judged,
   shared,

@@ -1,5 +1,5 @@
 /** Stops a run cleanly after a signal or an internal error. */
-import { InfrastructureError, InterruptedError, messageOf } from '../../model/errors.ts';
+import { InternalError, InterruptedError } from '../../model/errors.ts';
 
 const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
@@ -20,7 +20,7 @@ export const listenForInterrupt = (say: (line: string) => void, { catchesErrors 
   };
   const onError = (cause: unknown): void => {
     say(cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));
-    controller.abort(new InfrastructureError(`internal error (please report it): ${messageOf(cause)}`, { cause }));
+    controller.abort(new InternalError(cause));
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   if (catchesErrors) process.on('uncaughtException', onError);

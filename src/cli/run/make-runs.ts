@@ -30,7 +30,7 @@ export const makeRuns = async (
   { cells: allCells, compose, deployment }: PreparedRuns,
   { trials, retries, jobs, earlier }: RunSettings,
   output: RunOutput,
-  { flags, clock, progress, say, record, pool, ...context }: CommandContext,
+  { flags, clock, progress, say, record, pool, onInternalError, ...context }: CommandContext,
 ): Promise<readonly UnfitPair[]> => {
   const { budget, env: environment = {}, keep = 'never', untilViolation } = flags;
   const affordable = budget ? withinBudget(allCells, { budget, trials, jobs: jobs.usual, earlier }) : undefined;
@@ -58,7 +58,7 @@ export const makeRuns = async (
   };
 
   using batch = new BatchProgress(progress);
-  const execution = { compose, deployment, environment, keep: keep === true ? 'always' : keep, signal, pool } as const;
+  const execution = { compose, deployment, environment, keep: keep === true ? 'always' : keep, signal, pool, onInternalError } as const;
   const isNeeded = (cell: Cell): boolean => !signal.aborted && needed.has(cell);
   const namesLock = new Set(cells.map(({ plan }) => plan.lock.name)).size > 1;
   const options = { execution, trials, retries, namesLock, batch, say, isNeeded, hasTime, onResult };

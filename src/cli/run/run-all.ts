@@ -79,8 +79,10 @@ const conclude = async (
   if (!stopped && !shard) codes.push(...unmeasuredLimits(flags.threshold ?? [], runs, say));
   const failure = stopped ?? unfitError;
   if (failure) codes.push(failure.exitCode);
+  if (commandRuns.failure !== undefined) codes.push(EXIT.infrastructure);
   const reportExitCodes = await output.finish({ ...commandRuns, ...(failure && { failure: failure.message }) });
   if (unfitError) say(unfitError.sentence);
+  if (commandRuns.failure !== undefined) say(`Failed: ${commandRuns.failure}`);
   if (flags.folders === 'failed') removeFolders(runs);
   const exitCode = codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...reportExitCodes]);
   if (!stopped) for (const line of baseline.closingLines(commandRuns, exitCode)) say(line);

@@ -1,5 +1,7 @@
 /** The context that all steps of `run`, `hunt` and `shrink` share. */
+
 import { availableParallelism } from 'node:os';
+import type { OnInternalError } from '../../model/errors.ts';
 import type { Shard } from '../../model/shard.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -27,6 +29,13 @@ export class CommandContext implements AsyncDisposable {
     this.record = new RunRecord(flags.lastFailed !== undefined);
   }
 
+  readonly onInternalError: OnInternalError = ({ sentence, cause }) => {
+    if (this.record.internalErrors.has(sentence)) return;
+    this.record.internalErrors.add(sentence);
+    this.say(`One run met an ${sentence}`);
+    if (cause instanceof Error) for (const frame of cause.stack?.match(/^ +at .*/gm) ?? []) this.say(frame);
+  };
+
   async [Symbol.asyncDispose](): Promise<void> {
     using _ = this.progress;
     using __ = this.#interrupt;
@@ -39,6 +48,8 @@ class RunRecord {
   readonly #results: RunResult[] = [];
   readonly #skipped: SkippedRun[] = [];
   readonly #isRepeat: boolean;
+  /** In words. Each has spoiled one run or more. */
+  readonly internalErrors = new Set<string>();
   shard: Shard | undefined;
   /** The seed of the command, which each trial extends. */
   seed: string | undefined;
@@ -60,6 +71,7 @@ class RunRecord {
     return {
       runs: this.#results.flat(),
       skipped: this.#skipped,
+      ...(this.internalErrors.size > 0 && { failure: [...this.internalErrors].join('; ') }),
       ...(this.shard && { shard: this.shard }),
       ...(this.#isRepeat && { isRepeat: true }),
     };

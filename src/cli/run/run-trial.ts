@@ -1,6 +1,6 @@
 /** One trial of a cell as a task for the scheduler. A run that proved nothing is repeated. */
 
-import { messageOf } from '../../model/errors.ts';
+import { messageOf, reportingTo } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { BatchProgress } from '../../report/terminal/batch-progress.ts';
 import { type ExecuteOptions, execute, keptInWords, writeResult } from '../../run/conductor/execute.ts';
@@ -14,7 +14,9 @@ import { type Cell, seedOf } from '../selection/selection.ts';
 import { repeatUntilAnswered } from './run-again.ts';
 
 export interface TrialOptions {
-  readonly execution: Required<Pick<ExecuteOptions, 'compose' | 'deployment' | 'keep' | 'signal' | 'environment' | 'pool'>>;
+  readonly execution: Required<
+    Pick<ExecuteOptions, 'compose' | 'deployment' | 'keep' | 'signal' | 'environment' | 'pool' | 'onInternalError'>
+  >;
   readonly trials: number;
   readonly retries: number;
   /** The command has several locks, so progress must say which one a run tests. */
@@ -63,12 +65,13 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       retries,
       mayRepeat: () => isNeeded(cell) && hasTime(),
       onRepeat: say,
-    });
+    }).catch(reportingTo(execution.onInternalError));
+    if (!result) return counted.finish(undefined);
     if (result.tries) writeResult(result);
     if (keptServers) say(keptInWords(keptServers));
     // The end of the command has cut it short, so its verdict is no news.
     counted.finish(execution.signal.aborted && result.failure !== undefined ? undefined : result);
-    await onResult(cell, trial, result);
+    await onResult(cell, trial, result).catch(reportingTo(execution.onInternalError));
   };
   return { ...load, work };
 };

@@ -34,12 +34,12 @@ const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
 export const makeTestRuns = async (
   { cells, compose, deployment }: PreparedRuns,
   { lock, jobs, retries, record, ...settings }: TestSettings,
-  { flags, clock, progress, say, pool }: CommandContext,
+  { flags, clock, progress, say, pool, onInternalError }: CommandContext,
 ): Promise<void> => {
   const scheduler = new Scheduler(jobs);
   const failure = new AbortController();
   const signal = AbortSignal.any([settings.signal, record.signal, scheduler.signal, failure.signal]);
-  const execution = { compose, deployment, environment: flags.env ?? {}, pool };
+  const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
   using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
   const sweep = async (): Promise<void> => {
@@ -53,6 +53,7 @@ export const makeTestRuns = async (
       profile,
       signal,
       clock,
+      onInternalError,
       admit: scheduler.admit,
       doing: line.doing,
       seed: cells[0]?.seed ?? '',

@@ -52,6 +52,7 @@ export const testAll = async (
   const made = { ...record.conclude(deadline.signal.aborted && !stopped), ...(stopped && { failure: stopped.message }) };
   if (options.isRemembered) writeLastCommand(command, flags, { seed: context.record.seed, ...made, say });
   const [unwritten] = await output.finish(made);
+  if (!stopped && made.failure !== undefined) say(`Failed: ${made.failure}`);
   if (flags.folders === 'failed') removeFolders(made.runs);
   return stopped?.exitCode ?? unwritten ?? scorecardOf(made).test?.exitCode ?? EXIT.infrastructure;
 };

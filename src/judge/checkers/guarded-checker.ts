@@ -5,6 +5,12 @@ import type { CheckResult } from '../../model/verdict.ts';
 import type { Checker } from './checker.ts';
 import type { EventDispatcher } from './event-dispatcher.ts';
 
+const CRASHED = 'the check itself failed';
+
+/** The exceptions that checkers threw, in words. */
+export const crashesIn = (checks: readonly CheckResult[]): string[] =>
+  checks.flatMap(({ name, measured }) => (measured.what === CRASHED ? `the check ${name} failed: ${measured.value}` : []));
+
 export class GuardedChecker {
   readonly #checker: Checker;
   #failure: string | undefined;
@@ -26,7 +32,7 @@ export class GuardedChecker {
     return {
       name,
       verdict: 'unknown',
-      measured: { what: 'the check itself failed', value: this.#failure },
+      measured: { what: CRASHED, value: this.#failure },
       values: {},
       findings: [],
     };

@@ -1,7 +1,8 @@
 /** Makes one run: conducts it, judges its history from the file alone, removes the servers, and writes the result. */
 
 import { checkHistory } from '../../judge/check-history.ts';
-import { BypassError } from '../../model/errors.ts';
+import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
+import { BypassError, InternalError, type OnInternalError } from '../../model/errors.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, millis, type Nanos, newOrigin } from '../../model/time.ts';
@@ -41,6 +42,8 @@ export interface ExecuteOptions {
   readonly keep?: Keep;
   /** Gets the servers that are left running. Default: the user reads how to remove them. */
   readonly onKept?: (servers: Runtime) => void;
+  /** Also gets the internal errors that the result reports. */
+  readonly onInternalError?: OnInternalError;
   /** Where `.redlock-chaos/` is made. Default: the working directory. */
   readonly base?: string;
   /** Environment variables for a custom lock. */
@@ -102,7 +105,12 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
 
   progress.doing('checking the history');
   const judging = clock.now();
-  const judged = await checkHistory(folder.history);
+  const judged = await checkHistory(folder.history).catch(async (error: unknown) => {
+    // The command may go on without this run.
+    await runtime?.[Symbol.asyncDispose]();
+    throw error;
+  });
+  runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
   const checks = phase('checks', true, `${judged.events} lines`, judging, clock);
 
   const keepsServers = keep === 'always' || (keep === 'on-failure' && (runErrors.length > 0 || !judged.asExpected));
@@ -133,15 +141,20 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     folder: folder.path,
   };
   writeResult(result);
+  for (const error of [...runErrors, ...removalErrors]) if (error instanceof InternalError) options.onInternalError?.(error);
   const bypass = [...runErrors, ...removalErrors].find((error) => error instanceof BypassError);
   if (bypass) throw bypass;
   return result;
 };
 
+/** Any other error may come from a socket, a file or a server. So may a TypeError with a cause, which `fetch` throws. */
+const isProgrammingError = (error: unknown): boolean =>
+  [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind && error.cause === undefined);
+
 const addTo =
   (errors: unknown[]) =>
   (error: unknown): void =>
-    void errors.push(error);
+    void errors.push(isProgrammingError(error) ? new InternalError(error) : error);
 
 /** The command of a custom lock may be long. */
 const inFileName = (name: string): string => name.replaceAll(/[^\w.-]+/g, '-').slice(0, 40);

@@ -44,6 +44,7 @@ const huntWith = async (outcomeOf: (run: StoryRun) => RunResult | false, runs = 
     signal: time.signal,
     tally,
     doing: () => {},
+    onInternalError: (error) => expect.unreachable(error.message),
     onTally: (latest) => {
       tally = latest;
     },

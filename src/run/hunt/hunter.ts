@@ -2,7 +2,9 @@
  * Runs schedule after schedule, and investigates each failure. A violation that can be repeated ends the hunt. After a standstill it goes on, since a
  * violation would matter more.
  */
+
 import { join } from 'node:path';
+import { type OnInternalError, reportingTo } from '../../model/errors.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Shard } from '../../model/shard.ts';
 import { causeOf, type HuntCause, idOf, isAmong, isReported } from './cause.ts';
@@ -25,6 +27,7 @@ export interface HuntOptions extends InvestigationOptions {
   readonly tally: HuntTally;
   /** The part of the hunt that this machine makes. Default: all of it. */
   readonly shard?: Pick<Shard, 'index' | 'total'> | undefined;
+  readonly onInternalError: OnInternalError;
   readonly onTally: (tally: HuntTally) => void;
 }
 
@@ -46,7 +49,8 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const pending = new Map<HuntCause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
-    const find = await investigate(failure, options);
+    const find = await investigate(failure, options).catch(reportingTo(options.onInternalError));
+    if (!find) continue;
     if (find === 'shared' || (cause.dependsOnTime && !find.isRepeatable)) {
       if (find === 'shared') search.dismiss('shared');
       else if (find.isCutShort) search.postpone(failure);
@@ -93,7 +97,12 @@ class Search {
     if (this.#failures.length > 0) return this.#failures.shift();
     const unfinished = [...this.#tally.unfinished];
     await onWorkers(this.#options.jobs, this.#options.signal, async (signal, stop) => {
-      await this.#run(unfinished.shift() ?? this.#deal(), signal);
+      await this.#run(unfinished.shift() ?? this.#deal(), signal).catch(
+        reportingTo((error) => {
+          this.#options.onInternalError(error);
+          this.#update({ ...this.#tally, runs: this.#tally.runs + 1, doubt: error.sentence });
+        }),
+      );
       if (this.#failures.length > 0) stop();
       return this.#tally.judged > 0 || this.#tally.runs - this.#options.tally.runs < HOPELESS;
     });

@@ -1,6 +1,6 @@
 /** Runs the stories of a hunt, and removes the folders of all runs that are not kept as evidence. */
 import { rmSync } from 'node:fs';
-import { UsageError } from '../../model/errors.ts';
+import { InternalError, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { SILENT } from '../../model/run-progress.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -19,6 +19,15 @@ export interface Subject {
 /** The plan that `run` would make from a file with this story. @throws UsageError if the story does not fit */
 export const planStory = (story: Story, { lock, topology }: Subject, seed: string, name = 'hunt'): RunPlan =>
   planRun({ name, sentence: '', story: '', sources: [], locks: [], stories: { [topology]: story } }, lock, { lockOptions: {} }, seed);
+
+/** The user's options have been checked by now, so a story that does not fit is our own mistake. */
+const planOwnStory: typeof planStory = (...args) => {
+  try {
+    return planStory(...args);
+  } catch (cause) {
+    throw new InternalError(cause);
+  }
+};
 
 export interface StoryRun {
   readonly story: Story;
@@ -70,7 +79,7 @@ export class StoryRunner implements Disposable {
   }: StoryRun): Promise<RunResult | undefined> {
     using slot = await this.#options.pool?.testbedStarts.take();
     if (signal.aborted) return undefined;
-    const result = await execute(planStory(story, { lock, topology }, seed, name), {
+    const result = await execute(planOwnStory(story, { lock, topology }, seed, name), {
       ...this.#options,
       ...(slot && { slot }),
       progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },

@@ -1,4 +1,5 @@
 /** Starts a batch of trials whenever the machine has room, until the queue is empty. A batch may give trials back. */
+import { type OnInternalError, reportingTo } from '../../../model/errors.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 import type { TrialQueue } from './trial-queue.ts';
 
@@ -8,12 +9,13 @@ export type Admit = () => Promise<Disposable>;
 interface BatchOptions {
   readonly admit: Admit;
   readonly signal: AbortSignal;
+  readonly onInternalError: OnInternalError;
   /** Resolves to `overloaded` if the lock did not bear so many runs at once. */
   readonly run: (batch: readonly PlannedTrial[], runsAtOnce: () => number) => Promise<'done' | 'overloaded'>;
 }
 
-/** @throws the first error, once all runs have cleaned up */
-export const runBatches = async (queue: TrialQueue, { admit, signal, run }: BatchOptions): Promise<void> => {
+/** @throws the first error that is not internal, once all runs have cleaned up */
+export const runBatches = async (queue: TrialQueue, { admit, signal, run, onInternalError }: BatchOptions): Promise<void> => {
   const running = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
   let limit = Number.POSITIVE_INFINITY;
@@ -21,7 +23,10 @@ export const runBatches = async (queue: TrialQueue, { admit, signal, run }: Batc
   const runNext = async (place: Disposable): Promise<void> => {
     using _ = place;
     if (!goesOn()) return;
-    const outcome = await run(queue.take(), () => running.size);
+    const trials = queue.take();
+    const outcome = await run(trials, () => running.size).catch(reportingTo(onInternalError));
+    // Each trial gets a run of its own, so that an internal error costs only the one that causes it.
+    if (!outcome && trials.length > 1) queue.separate(trials);
     limit = outcome === 'overloaded' ? Math.max(1, Math.min(limit, running.size) - 1) : limit + 0.5;
   };
   while (goesOn() && (!queue.isEmpty || running.size > 0)) {

@@ -5,6 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type Clock, type Millis, millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
@@ -67,7 +68,11 @@ export class Sweep {
     this.#known = new Set(options.tally.sweep?.found);
   }
 
-  async run(): Promise<void> {
+  run(): Promise<void> {
+    return this.#runStages().catch(reportingTo(this.#options.onInternalError));
+  }
+
+  async #runStages(): Promise<void> {
     const { profile, stages, signal, shard: { index, total } = WHOLE } = this.#options;
     let { lock, phasesLeft } = await this.#learn();
     // Unless a bug explains it, a busy machine may have spoiled that run.
@@ -102,7 +107,7 @@ export class Sweep {
   }
 
   async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
-    const { admit, signal, clock, onProgress } = this.#options;
+    const { admit, signal, clock, onProgress, onInternalError } = this.#options;
     const open = trials.filter((trial) => !this.#isDone(trial));
     const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime });
     const began = clock.now();
@@ -113,7 +118,7 @@ export class Sweep {
         const { trials: total } = this.#sweepTally[stage];
         onProgress({ stage, begun: total - queue.unbegun, trials: total, timeLeft: queue.timeLeft(runsAtOnce()) });
       });
-    await runBatches(queue, { admit, signal, run });
+    await runBatches(queue, { admit, signal, run, onInternalError });
     this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
   }
 
@@ -159,7 +164,7 @@ export class Sweep {
       runner,
       signal,
       jobs: 1,
-      run: (story) => this.#run(trialsOf(story), { name }),
+      run: (story) => this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
       shows: async (result, story) => (await outcomeOfBatch(result, trialsOf(story))).suspicions.some((again) => again.cause === cause),
     });
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);

@@ -58,6 +58,12 @@ export class TrialQueue {
     if (failures < TRIES) this.#waiting.push(failed);
   }
 
+  /** Takes trials back, to deal each of them alone. */
+  separate(trials: readonly PlannedTrial[]): void {
+    const others = this.#waiting.filter((trial) => !trials.includes(trial));
+    this.#waiting = [...others, ...trials.map((trial) => ({ ...trial, isAlone: true as const }))];
+  }
+
   begin(name: string): void {
     this.#unbegun.delete(name);
   }

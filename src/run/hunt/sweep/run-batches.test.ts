@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { BypassError } from '../../../model/errors.ts';
+import type { PlannedTrial } from './plan-trials.ts';
+import { runBatches } from './run-batches.ts';
+import { TrialQueue } from './trial-queue.ts';
+
+const sweepWith = async (error: Error) => {
+  const trials = ['first', 'broken', 'last'].map((name) => ({ name }) as PlannedTrial);
+  const tried: string[] = [];
+  const exitCodes = new Set<number>();
+  await runBatches(new TrialQueue(trials, { timeOf: () => 1, startTime: 1 }), {
+    admit: async () => ({ [Symbol.dispose]() {} }),
+    signal: new AbortController().signal,
+    onInternalError: ({ exitCode }) => exitCodes.add(exitCode),
+    async run(batch) {
+      if (batch.some(({ name }) => name === 'broken')) throw error;
+      tried.push(...batch.map(({ name }) => name));
+      return 'done';
+    },
+  });
+  return { tried, exitCodes: [...exitCodes] };
+};
+
+it('loses only the trial that meets an internal error', async () => {
+  expect(await sweepWith(new TypeError('no function'))).toEqual({ tried: ['first', 'last'], exitCodes: [4] });
+});
+
+it('ends at an error that spoils every run', async () => {
+  await expect(sweepWith(new BypassError('past its link'))).rejects.toThrow(BypassError);
+});
