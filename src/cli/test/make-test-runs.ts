@@ -1,4 +1,5 @@
 /** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
+
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
@@ -12,6 +13,7 @@ import type { CommandContext } from '../run/run-context.ts';
 import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
+import { isFaultless } from './early-end.ts';
 import type { TestRecord } from './test-record.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
@@ -32,12 +34,12 @@ const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
 export const makeTestRuns = async (
   { cells, compose, deployment }: PreparedRuns,
   { lock, jobs, retries, record, ...settings }: TestSettings,
-  { flags, clock, progress, say, pool }: CommandContext,
+  { flags, clock, progress, say, pool, onInternalError }: CommandContext,
 ): Promise<void> => {
   const scheduler = new Scheduler(jobs);
   const failure = new AbortController();
-  const signal = AbortSignal.any([settings.signal, scheduler.signal, failure.signal]);
-  const execution = { compose, deployment, environment: flags.env ?? {}, pool };
+  const signal = AbortSignal.any([settings.signal, record.signal, scheduler.signal, failure.signal]);
+  const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
   using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
   const sweep = async (): Promise<void> => {
@@ -51,6 +53,7 @@ export const makeTestRuns = async (
       profile,
       signal,
       clock,
+      onInternalError,
       admit: scheduler.admit,
       doing: line.doing,
       seed: cells[0]?.seed ?? '',
@@ -82,7 +85,8 @@ export const makeTestRuns = async (
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   record.expect(cells);
-  const parts = [sweep(), scheduler.runAll(cells.map((cell) => trialTask(cell, 1, options)))];
+  const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: isFaultless(cell.plan.story) }));
+  const parts = [sweep(), scheduler.runAll(tasks)];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
 };

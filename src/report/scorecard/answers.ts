@@ -1,17 +1,19 @@
 /** Answers the questions about one custom lock from its runs, and says why a question is open. */
 
+import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { grouped } from '../../model/grouped.ts';
 import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
+import type { RunResult } from '../../model/verdict.ts';
 import { serversInWords } from '../outcome/limits.ts';
-import { findingOf } from '../outcome/open-finding.ts';
+import { findingOf, luckOf, sawOverlap } from '../outcome/open-finding.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
-import type { Colour } from '../outcome/verdict-in-words.ts';
+import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
-import { FAILURE_CLASSES, type FailureClass, type ScoredRun } from './scored-run.ts';
+import type { ScoredRun } from './scored-run.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
@@ -73,17 +75,29 @@ const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | 
   asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
 
 const hasPassed = ({ failureClass, status, result }: ScoredRun): boolean =>
-  failureClass === undefined && status === 'passed' && result.verdict !== 'inconclusive' && result.verdict !== 'unknown';
+  failureClass === undefined && status === 'passed' && !luckOf(result) && result.verdict !== 'inconclusive' && result.verdict !== 'unknown';
 const isUnproved = (run: ScoredRun): boolean => run.failureClass === undefined && !hasPassed(run);
 
 /** A lock that grants nothing has not survived, even if no lock could do better. */
 const provesSurvival = (run: ScoredRun): boolean => hasPassed(run) && run.result.verdict !== 'unavailable' && !askedIn(run)?.mild;
 
-/** No other scenario gives the contenders another clock, so a lock has not survived that question without it. */
-const isIndispensable = ({ scenario }: SkippedRun): boolean => scenario === 'clock-skew';
+/** No other built-in scenario can stand in for these. The others of their question have a milder fault, or servers that are set up to bear it. */
+const DECIDING: readonly string[] = [
+  'kill-holder',
+  'pause-holder',
+  'cut-off-holder',
+  'crash-restart',
+  'failover',
+  'clock-jump',
+  'clock-skew',
+];
+
+const isBuiltIn = ({ result }: ScoredRun): boolean => BUILT_IN_QUESTIONS.some(({ scenario }) => scenario === result.scenario);
+
+const isExcused = (result: RunResult): boolean => testStatusOf(result) === 'passed' && !isToleratedMistake(result);
 
 const labelOf = ({ result, word }: ScoredRun, failureClass: FailureClass): string =>
-  `${LABELS[failureClass]}${testStatusOf(result) !== 'passed' ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
+  `${LABELS[failureClass]}${!isExcused(result) ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
 
 /** The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run failed. */
 const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns | 'question'> | undefined => {
@@ -100,7 +114,7 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns 
     const start = label === worst.label ? harm : `${label}: ${harm}`;
     return [`${start} in `, ...namesOf(same.map(({ run }) => run)), ...(reason === undefined ? [] : [` (${reason})`])];
   });
-  const isAccepted = failures.every(({ run }) => testStatusOf(run.result) === 'passed');
+  const isAccepted = failures.every(({ run }) => isExcused(run.result));
   const colour = ['bug', 'cause-unknown'].includes(worst.outcome) && worst.run.status !== 'passed' ? 'red' : 'yellow';
   return { outcome: worst.outcome, isAccepted, colour, label: worst.label, parts: joined(sentences, '; ') };
 };
@@ -136,6 +150,7 @@ const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): string => 
   // With `--on etcd` the selected scenarios may all have run on one etcd, so the option alone may not be what is missing.
   if (other && used.some((one) => one === `${other}-single`)) return `needs the scenario ${askedOn(other)?.scenario} with --on ${other}`;
   if (other) return `needs --on ${other}`;
+  if (id === 'clock-jump') return "no server's clock jumped";
   return `no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`;
 };
 
@@ -160,17 +175,35 @@ export const answersOf = ({
     runs: runs.filter((run) => askedIn(run)?.question === id),
     skipped: skipped.filter((run) => askedInSkip(run)?.question === id),
     notRun: [
-      ...new Set(builtIn.flatMap(({ question, scenario, mild }) => (question === id && !mild && !known.has(scenario) ? scenario : []))),
+      ...new Set(
+        builtIn.flatMap(({ question, scenario, mild }) =>
+          question === id && (!mild || DECIDING.includes(scenario)) && !known.has(scenario) ? scenario : [],
+        ),
+      ),
     ],
   });
 
+  const decides = (name: string): boolean => DECIDING.includes(name) && builtIn.some(({ scenario }) => scenario === name);
+  const isNeeded = (run: ScoredRun): boolean => !askedIn(run)?.mild || decides(run.result.scenario);
+
+  const survives = ({ runs: own, skipped: left, notRun }: QuestionRuns): boolean => {
+    const proofs = own.filter(provesSurvival);
+    const passed = own.filter(hasPassed).map(({ result }) => result.scenario);
+    const isOpen = (run: ScoredRun): boolean =>
+      isSuspect(run) || (isNeeded(run) && (!passed.includes(run.result.scenario) || (isUnproved(run) && sawOverlap(run.result))));
+    const lacksDeciding = [...left.map(({ scenario }) => scenario), ...notRun].some(decides) && proofs.every(isBuiltIn);
+    return proofs.length > 0 && !own.some(isOpen) && !lacksDeciding;
+  };
+
   /** The first reason that applies, and then the other scenarios of the question. */
   const whyOpen = (id: QuestionId, evidence: QuestionRuns): Part[] => {
-    const unproved = evidence.runs.filter((run) => isUnproved(run) && (!askedIn(run)?.mild || isSuspect(run)));
-    const [unselected] = evidence.notRun;
-    const skip = unproved.length === 0 && unselected === undefined ? evidence.skipped.find((run) => !askedInSkip(run)?.mild) : undefined;
+    const unproved = evidence.runs.filter((run) => isUnproved(run) && (isNeeded(run) || isSuspect(run)));
+    const unselected = evidence.notRun.find(decides) ?? evidence.notRun[0];
+    const mainSkip = evidence.skipped.find(({ scenario }) => decides(scenario)) ?? evidence.skipped.find((run) => !askedInSkip(run)?.mild);
+    const skip = unproved.length === 0 && unselected === undefined ? mainSkip : undefined;
     const reason = (): Part[] => {
-      if (unproved.length > 0) return [...namesOf(unproved), ' proved nothing'];
+      const luck = unproved.length === 1 && unproved[0] && luckOf(unproved[0].result);
+      if (unproved.length > 0) return [...namesOf(unproved), luck ? ` passed, but ${luck}` : ' proved nothing'];
       if (unselected !== undefined) return [{ name: unselected }, isIncomplete ? ' was not run' : ' was not selected'];
       return [skip ? skipInWords(skip) : otherServersFor(id, runs)];
     };
@@ -185,8 +218,7 @@ export const answersOf = ({
     const failure = failureIn(evidence.runs);
     if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
     const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
-    if (!evidence.runs.some(provesSurvival) || evidence.runs.some(isSuspect) || evidence.skipped.some(isIndispensable))
-      return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
+    if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
   });
   const others = otherScenarios(evidenceOf(undefined));
