@@ -2,10 +2,13 @@
  * The stories for an application. Its copies work as they please, so each story waits for any holder, keeps it inside, and injects a fault. Then it
  * watches whether another copy enters. All times follow from what the preflight has measured.
  */
+
 import { type Application, endsWithHolder, longWorkOf, patienceOf, USUAL_WORK } from '../../../model/application.ts';
 import { allowsViolation, type Expectation, holds, mayViolate, violates } from '../../../model/expectation.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
+import { millis, nanos } from '../../../model/time.ts';
+import { BUSY_DELAY, leastRemaining, timeToStepDown } from '../../../model/tolerances.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import {
   type Around,
@@ -45,8 +48,8 @@ const cannotStay = ({ longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Ap
 };
 
 const baseline: ForApplication = (application) => {
-  const { period, interval } = application;
-  const stay = period === undefined ? Math.min(safeStayOf(application), 2 * interval + 2_000) : USUAL_WORK;
+  const { period, interval, backOff = 0 } = application;
+  const stay = period === undefined ? Math.min(safeStayOf(application), 2 * interval + backOff + 2_000) : USUAL_WORK;
   const steps = [{ ...onHolder(application, 'inside', stay), let: [] }, watch(Math.max(stay, 2_000)), linger];
   const base = story(application, { steps, expect: holds('there is no fault') });
   return { ...base, recovery: { ...base.recovery, grants: 2 * base.recovery.grants } };
@@ -88,12 +91,23 @@ const killHolder: ForApplication = (application) => {
   return { ...story(application, { steps: [kill], expect }), recovery: { grants: 1, within: takeoverLimit, unhealed: true } };
 };
 
+/** A leader that has lost its lock gets the time to renew it in vain, and to step down. Only its log can show that sooner. */
+const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Step[] => {
+  if (!isLeader || !isLeaseSeen || lease === undefined) return [];
+  const time = Math.round(leastRemaining(lease) + millis(timeToStepDown(nanos(lease)) + BUSY_DELAY));
+  const end = callsWork ? { when: after(time) } : ({ when: { on: 'event', type: 'exit' }, atLatest: time } as const);
+  return [{ name: 'step-down', ...end, limit: time + SLACK, let: [] }];
+};
+
 /** The holder is held up until a rival has entered, or cannot enter any more. */
 const heldUp = (application: Application, name: string, inject: FaultSpec, expect: Expectation): Story => {
   const time = patienceOf(application);
   const first: Step = { ...onHolder(application, name, time + SLACK), inject };
   if (!hitsBothCopies(application))
-    return story(application, { steps: [first, watch(time), { name: 'back', when: linger.when, heal: [name] }], expect });
+    return story(application, {
+      steps: [first, watch(time), { name: 'back', when: linger.when, heal: [name] }, ...stepDown(application)],
+      expect,
+    });
   // A second scheduler shows only once it has made up for the periods without work.
   const steps: Step[] = [
     first,
@@ -136,7 +150,9 @@ const latency: ForApplication = (application) => {
   const slow = { name: 'slow', inject: { kind: 'latency', nodes: 'all', latency: 100, jitter: 40, direction: 'both' } } as const;
   // The delays before and after a hold use up a part of a lease that is not renewed.
   const safeStay = safeStayOf(application);
-  const stay = application.renews ? safeStay : Math.min(safeStay, Math.max(Math.round(safeStay / 2), application.interval + 1_000));
+  const stay = application.renews
+    ? safeStay
+    : Math.min(safeStay, Math.max(Math.round(safeStay / 2), (application.backOff ?? application.interval) + 1_000));
   const steps = [{ ...slow, when: NOW }, { ...onHolder(application, 'inside', stay), let: [] }, watch(stay), linger];
   // Work that is done only once must not begin before the links are slow.
   if (application.worksOnce) return undisturbed(application, slow, { expect: holds('the lease is longer than the delays') });
@@ -241,11 +257,13 @@ const clockJump: ForApplication = (application, topology) => {
 const clockSkew: ForApplication = (application) => {
   if (application.period !== undefined) return 'would move a copy into another period';
   const stay = safeStayOf(application);
+  // A rival that backs off must still ask during the rest of the stay.
+  const calm = Math.round(Math.max(0, stay - (application.backOff ?? 0)) / 3);
   const inject = { kind: 'step-contender-clock', contender: 'its rivals', by: Math.max(60_000, 2 * (application.lease ?? 0)) } as const;
   const steps: Step[] = [
     { ...onHolder(application, 'inside', stay), let: [] },
-    { name: 'ahead', when: { on: 'previous', plus: Math.round(stay / 3) }, inject },
-    watch(Math.round((2 * stay) / 3)),
+    { name: 'ahead', when: { on: 'previous', plus: calm }, inject },
+    watch(stay - calm),
     linger,
   ];
   const base = story(application, { steps, expect: holds("the servers end a lease, and no copy's clock does"), unhealed: true });

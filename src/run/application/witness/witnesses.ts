@@ -1,8 +1,10 @@
 /** Writes the holds of a service into a live history, as its witness shows them. */
+
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { type ServiceOptions, type ServiceTraits, witnessOf } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
+import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { LiveHistory } from '../../testbed/live-history.ts';
 import type { WorkAddresses } from '../work-address/work-addresses.ts';
 import { LogWitness } from './log-witness.ts';
@@ -87,6 +89,8 @@ export const openWitness = async ({
     isUnannounced: (copy) => logWitness?.isUnannounced(copy) ?? false,
     [Symbol.dispose]() {
       if (!isOpen) return;
+      look();
+      if (log?.leader === 'silent') for (const hold of holds.all) holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
       isOpen = false;
       clearInterval(timer);
       stopListening();
