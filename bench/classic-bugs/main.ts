@@ -15,8 +15,8 @@ const main = async (names: readonly string[], { parallel }: { parallel: number }
   await each(cells, parallel, async (cell) => {
     const [name, start] = [`${cell.lock}.${cell.way}`, performance.now()];
     const folder = join(ROOT, '.redlock-chaos', 'bench', 'classic-bugs', name);
-    const { stdout } = await invoke({ args: ['test', '--json', ...cell.args], folder, signal: interruption.signal });
-    const answer = answerIn(stdout, cell);
+    const { stdout, exitCode } = await invoke({ args: ['test', '--json', ...cell.args], folder, signal: interruption.signal });
+    const answer = answerIn(stdout, exitCode, cell);
     const agrees = isDeepStrictEqual(answer, cell.expected);
     console.error(`${agrees ? '✓' : '✗'} ${name}, ${Math.round((performance.now() - start) / 1_000)} s: ${inWords(answer)}`);
     if (!agrees) differences.push(`${name}: ${inWords(answer)}; expected ${inWords(cell.expected)}. See ${folder}`);

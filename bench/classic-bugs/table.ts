@@ -81,8 +81,8 @@ const cellsOf = ({ lock, on, exitCode, cause, onOwnServers }: Row): Cell[] => {
 export const CELLS: readonly Cell[] = ROWS.flatMap(cellsOf);
 
 /** `report`: the output of `test --json`, which is empty after a usage error. */
-export const answerIn = (report: string, { expected }: Cell): Answer => {
-  const { exitCode = 64, groups } = JSON.parse(report || '{}');
+export const answerIn = (report: string, exitCode: number, { expected }: Cell): Answer => {
+  const { groups } = JSON.parse(report || '{}');
   const bugs: readonly { name?: string; causeUnknown?: boolean }[] = groups?.bugs ?? [];
   return { exitCode, causes: expected.causes && bugs.map(({ name, causeUnknown }) => (causeUnknown || !name ? 'cause unknown' : name)) };
 };

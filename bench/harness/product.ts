@@ -49,7 +49,7 @@ export const invoke = async ({
   cwd = folder,
   hasSeenEnough,
   signal,
-}: Invocation): Promise<{ stdout: string; stderr: string }> => {
+}: Invocation): Promise<{ stdout: string; stderr: string; exitCode: number }> => {
   signal.throwIfAborted();
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
@@ -66,11 +66,11 @@ export const invoke = async ({
     if (hasSeenEnough?.(printed.stderr)) interrupt();
   });
   signal.addEventListener('abort', interrupt);
-  await once(child, 'close');
+  const [exitCode] = await once(child, 'close');
   signal.removeEventListener('abort', interrupt);
   signal.throwIfAborted();
   writeFileSync(join(folder, 'result.json'), printed.stdout);
-  return printed;
+  return { ...printed, exitCode };
 };
 
 /** Runs a command with its output in this terminal. Resolves to its exit code. */
