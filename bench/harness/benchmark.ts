@@ -71,6 +71,8 @@ export interface Measurement {
   readonly command: Command;
   readonly on: string;
   readonly worker: Worker;
+  /** The words before the worker in its command. */
+  readonly launcher?: readonly string[];
   readonly variants: readonly string[];
   /** What the lock promises or needs, such as `--permits 2`. */
   readonly lockOptions?: readonly string[];
@@ -105,7 +107,7 @@ export class Benchmark {
 
   /** Reuses a stored result with the same options and worker, even from another build. */
   async measure(measurement: Measurement): Promise<Result> {
-    const { subject, command, on, worker, variants, lockOptions = [], until = [] } = measurement;
+    const { subject, command, on, worker, variants, lockOptions = [], until = [], launcher = [] } = measurement;
     const { again, parallel } = this.#flags;
     const options = this.#optionsOf(measurement);
     const stored = again ? undefined : this.results()(subject, command);
@@ -114,7 +116,7 @@ export class Benchmark {
     const [build, start] = [identifyBuild(), performance.now()];
     const hasSeenEnough = (progress: string) => announcedIn(progress).some(({ cause }) => until.includes(cause));
     const printed = await invoke({
-      args: [command, ...options, ...serverArguments(on), ...lockOptions, '--json', '--', worker.path, ...variants],
+      args: [command, ...options, ...serverArguments(on), ...lockOptions, '--json', '--', ...launcher, worker.path, ...variants],
       folder: this.runFolder(measurement),
       hasSeenEnough,
       signal: interruption.signal,

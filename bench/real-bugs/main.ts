@@ -11,6 +11,7 @@ import { renderResults, withResults } from './tables.ts';
 interface Flags extends SharedFlags {
   readonly control: boolean;
   readonly missed?: true;
+  readonly asApplication?: true;
 }
 
 const buildBuggy = (bug: Bug) => ({
@@ -30,6 +31,8 @@ const buildControl = (bug: Bug) => {
 };
 
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
+  if (flags.asApplication && flags.out === undefined) throw new Error('--as-application needs --out: the page has the results of programs');
+  const launcher = flags.asApplication ? ['node', join(import.meta.dirname, 'as-application.mjs')] : [];
   const bugs = readBugs();
   const benchmark = new Benchmark('real-bugs', flags);
   const isWanted = (bug: Bug) => !flags.pageOnly && !(flags.missed && outcomeOf(bug, benchmark.results()).status === 'found');
@@ -37,7 +40,7 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const built = chosen.map((bug) => ({ bug, buggy: buildBuggy(bug), control: flags.control && buildControl(bug) }));
   if (flags.buildOnly) return;
   await each(built, flags.parallel, async ({ bug, buggy, control }) => {
-    const shared = { command: 'test', on: bug.on, lockOptions: bug.options, until: bug.causes } as const;
+    const shared = { command: 'test', on: bug.on, lockOptions: bug.options, until: bug.causes, launcher } as const;
     const result = await benchmark.measure({ ...shared, ...buggy });
     if (control && trueCauseIn(bug, result)) await benchmark.measure({ ...shared, ...control });
     console.log(`${bug.name}: ${outcomeOf(bug, benchmark.results()).status}`);
@@ -52,6 +55,7 @@ await exitOnError(
   programFor('real-bugs', '10m')
     .description('A name is a bug, or the group known, unseen or unseen-2.')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
+    .option('--as-application', 'let each worker drive itself, and call the work address')
     .option('--no-control', 'run only the buggy versions; a later command without it adds the controls')
     .action(main)
     .parseAsync(),
