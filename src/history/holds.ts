@@ -16,6 +16,7 @@ import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import type { FaultSpans } from './fault-spans.ts';
 import { type Grant, type Hold, isPausedBy, type LeaseExtension, possibleLeaseEnd, replies, type Theft } from './grant.ts';
+import { lockModelOf } from './lock-model.ts';
 import { LastSign, OpenHold } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
@@ -109,8 +110,10 @@ export class Holds {
   readonly #selfDriven: boolean;
   readonly #faults: FaultSpans;
   readonly #servers: ServerState;
+  readonly #callsUnderConnectionLock: boolean;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
+    this.#callsUnderConnectionLock = begin.witness === 'work' && lockModelOf(begin).mayEndWithConnection;
     this.#ttl = begin.ttl;
     this.#contract = begin.contract ?? MUTEX;
     this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
@@ -427,9 +430,21 @@ export class Holds {
     // The contender does not know of renewals that only a watch saw.
     if (!hold.grant?.extensions.some(({ op }) => op === undefined)) hold.leaseEnd = event.leaseEnd;
     if (event.left) hold.abandoned = this.#isBeingKilled(event) ? 'killed' : 'left';
-    else hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign);
+    if (!event.left || this.#hungUpAfterItsLock(hold, event))
+      hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign);
     this.#close(state, hold, 'exit', { at: event.at, line });
     return { closed: [hold] };
+  }
+
+  /**
+   * A hang-up may be seen after the release that followed it, so it usually proves nothing. But a lock that ends with its connection is free before
+   * its holder can know. The work address then has both calls open, as a real API would.
+   */
+  #hungUpAfterItsLock({ enterAt }: OpenHold, { writer, at }: EventOf<'exit'>): boolean {
+    return (
+      this.#callsUnderConnectionLock &&
+      this.#faults.disturbing(writer, 'links', enterAt, at).some(({ kind }) => effectsOf(kind).closesConnections)
+    );
   }
 
   #isBeingKilled({ writer, at }: EventOf<'exit'>): boolean {

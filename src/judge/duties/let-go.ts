@@ -11,7 +11,7 @@ import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import { BUSY_DELAY, CLEANUP_TIME, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
+import { BACKOFF, BUSY_DELAY, CLEANUP_TIME, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
 import { patienceOf, type Stall } from './stalls.ts';
 
@@ -115,6 +115,12 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
       };
 };
 
+/** Its copy worked on this key again before any release, or the record ends too soon to tell. */
+const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean => {
+  const next = turns.ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER).find((other) => other !== turn && wasHeld(other));
+  return next ? !next.asked : turn.to + BACKOFF > entries.end;
+};
+
 const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
@@ -122,7 +128,7 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, run: 
   const [entry] = own;
   if (!entry || storesOf(own).size < run.servers.grantsNeeded || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
   // An application may keep its lock on purpose, or be busy under it until its lease ends.
-  if (turn.release || (run.begin.foundLock?.tenure ?? 'work') !== 'work') return undefined;
+  if (turn.isInferred && (turn.release || run.begin.foundLock?.tenure !== 'work' || mayReleaseLater(turn, run))) return undefined;
   const write = lastWrite(entry, exited.at);
   const timeLeft = entry.to - exited.at;
   // A lock may skip its release when its lease is nearly over by its own clock.

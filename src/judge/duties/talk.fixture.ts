@@ -35,7 +35,7 @@ export class Talk extends HistoryBuilder {
     text: string,
     reply: string | undefined,
     effect?: Effect,
-    more: Partial<Pick<RequestLine, 'node' | 'listens' | 'setsExpiry' | 'topic' | 'text'>> = {},
+    more: Partial<Pick<RequestLine, 'node' | 'listens' | 'setsExpiry' | 'unlocks' | 'topic' | 'text'>> = {},
   ): this {
     this.#requests += 1;
     const [id, where] = [this.#requests, { by, node: more.node ?? 'redis-1', connection: 1 }];

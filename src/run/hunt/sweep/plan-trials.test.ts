@@ -60,7 +60,7 @@ describe('the trials of a sweep', () => {
     ]);
   });
 
-  it("give an application's request each fault as a holder and as a waiter, whatever the request was seen to do", () => {
+  it("give an application's request each fault as a holder and as a waiter, but no error that it cannot get", () => {
     const profile = { ...profileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
     const trials = singleFaults({ ...LEARNED, requests: [request('working', 'script 1')] }, profile);
     const rivalsAt = (fault: string) => trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);

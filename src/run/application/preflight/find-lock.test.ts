@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest';
+import { CREATED, DELETED, Talk } from '../../../judge/duties/talk.fixture.ts';
+import { findLock } from './find-lock.ts';
+
+class Copies extends Talk {
+  create(copy: string, key: string, shape = 'SET NX'): this {
+    return this.send(copy, shape, 'OK', { ...CREATED, key });
+  }
+
+  work(copy: string, key = 'report'): this {
+    const hold = { op: this.events.length, key };
+    return this.line(`${copy}/1`, { type: 'enter', ...hold })
+      .wait(200)
+      .line(`${copy}/1`, { type: 'exit', ...hold });
+  }
+
+  remove(copy: string, key: string): this {
+    return this.send(copy, 'DEL', '1', { ...DELETED, key }).wait(100);
+  }
+}
+
+const lockOf = (turn: (talk: Copies, copy: string, round: number) => unknown, copies = ['c1', 'c2', 'c1', 'c2']) => {
+  const talk = new Copies({ work: true });
+  for (const [round, copy] of copies.entries()) turn(talk, copy, round);
+  return findLock(talk.run);
+};
+const job = (talk: Copies, copy: string, key: string, work?: string) => talk.create(copy, key).work(copy, work).remove(copy, key);
+
+it('finds a key that is not named after the work, beside a status that is', () => {
+  const seen = lockOf((talk, copy) => job(talk.create(copy, 'status:report', 'SET'), copy, 'mutex').remove(copy, 'status:report'));
+  expect(seen).toMatchObject({ lock: { keys: [['report', 'mutex']], acquires: ['SET NX'], tenure: 'work' }, lease: 1_000 });
+});
+
+it('needs two holds', () => {
+  expect(lockOf((talk, copy) => job(talk, copy, 'mutex'), ['c1'])).toBeUndefined();
+});
+
+it("takes no copy's own key for the lock", () => {
+  expect(lockOf((talk, copy) => job(talk, copy, `worker:${copy}`))).toBeUndefined();
+});
+
+it('finds none if one copy works under the key of another', () => {
+  expect(
+    lockOf((talk, copy, round) =>
+      talk
+        .create(round < 3 ? copy : 'c1', 'once')
+        .work(copy)
+        .remove(copy, 'once'),
+    ),
+  ).toBeUndefined();
+});
+
+it('finds the pattern of a queue whose keys are numbered', () => {
+  const seen = lockOf((talk, copy, round) => job(talk, copy, `jobs:${round}:lock`, `invoice-${'wxyz'[round]}`));
+  expect(seen?.lock).toMatchObject({ keys: [], pattern: 'jobs:*:lock', isQueue: true });
+});
+
+it('tells a term from a period', () => {
+  const leader = lockOf((talk, copy, round) => (round === 0 ? talk.create(copy, 'leader') : talk).work(copy), ['c1', 'c1', 'c1']);
+  const period = lockOf((talk, copy) => talk.create(copy, 'done').work(copy).wait(800).change({ what: 'expired', key: 'done' }));
+  expect([leader?.lock.tenure, period?.lock.tenure]).toEqual(['term', 'period']);
+});
