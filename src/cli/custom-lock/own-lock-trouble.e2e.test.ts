@@ -26,7 +26,7 @@ const runProgram = async (script: string, ...words: readonly string[]): Promise<
   const line = ['run', 'baseline', '--on', 'single', '--infra', 'local', ...words, '--', 'sh', 'worker.sh'];
   using command = new RunningCommand(line, {}, { 'worker.sh': script });
   const finished = await command.finished;
-  return { ...finished, stderr: finished.stderr.trimEnd().split('\n').at(-1) ?? '' };
+  return { ...finished, stderr: finished.stderr.slice(finished.stderr.lastIndexOf('redlock-chaos: ')).trimEnd() };
 };
 
 it.concurrent.each([
@@ -49,6 +49,7 @@ it.concurrent.each([
     4,
     /never got the lock, though nobody else had it\..* no luck/,
   ],
+  ['crashes after much output', 'seq 30; exit 3', 4, /its last line: 30\n {2}11\n.* {2}30$/s],
   ['prints without end', 'yes', 4, /it printed 4 MB, and never `enter KEY`/],
   [
     'uses another server',

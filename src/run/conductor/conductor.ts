@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, CrashError, InfrastructureError } from '../../model/errors.ts';
+import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';

@@ -164,3 +164,17 @@ it('what a contender says last is heard, though nobody has listened for long', (
     await finished;
     expect(contenders.failures).toEqual([]);
   }));
+
+it('a pause or a kill does not count if the traffic of the contender goes on', async () => {
+  await withContender(async (field, contenders) => {
+    let sent = 0;
+    contenders.trafficOf = async () => ({ openConnections: 1, sent: ++sent });
+    const fault = await checkFault({ kind: 'stop-contender', contender: 'c1' }).aim(field);
+    await fault.inject();
+    await fault.prove();
+    await expect.poll(() => sent, { timeout: 20_000 }).toBe(1);
+    await fault.heal();
+    expect(await fault.proveHealed()).toMatchObject({ proved: false, detail: expect.stringContaining('during its pause') });
+    await expect(prove(field, { kind: 'kill-contender', contender: 'c1' })).rejects.toThrow('its connections stayed open');
+  });
+});

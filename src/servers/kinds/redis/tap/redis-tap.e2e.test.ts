@@ -214,6 +214,28 @@ it('keeps the meaning of a pulled cable', async () => {
   await eventually(() => expect(changes()).toEqual(['watch on', 'c1 SET created a']));
 });
 
+it('sees the end of a client whose link is down, and keeps the count of its bytes', async () => {
+  const c1 = await clientOf('c1');
+  await c1.ask('PING');
+  const sent = c1.socket.bytesWritten;
+  expect(await tap.trafficOf('c1')).toEqual({ openConnections: 1, sent });
+  expect(await tap.trafficOf('c2')).toEqual({ openConnections: 0, sent: 0 });
+  const outage = await link().add({ name: 'cut', type: 'outage', direction: 'upstream' });
+  c1.socket.resetAndDestroy();
+  await eventually(async () => expect(await tap.trafficOf('c1')).toEqual({ openConnections: 0, sent }));
+  await link().remove(outage);
+});
+
+it('reads on for a client that is paused, so that its link can still be switched', async () => {
+  const c1 = await clientOf('c1');
+  await admin('SETRANGE', 'large', '1000000', 'x');
+  c1.socket.pause();
+  for (let count = 0; count < 50; count += 1) void c1.ask('GET large');
+  await eventually(() => expect(written().filter(({ type }) => type === 'reply')).toHaveLength(50));
+  await link().remove(await link().add({ name: 'cut', type: 'outage', direction: 'downstream' }));
+  c1.socket.destroy();
+});
+
 it('completes a connection that began during an outage, unless its client has left', async () => {
   const outage = await link().add({ name: 'cut', type: 'outage', direction: 'upstream' });
   const [impatient, patient] = [await clientOf('c1'), await clientOf('c2')];
