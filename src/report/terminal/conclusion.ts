@@ -1,4 +1,5 @@
 /** The end of a command with several runs: the scorecard of a custom lock, a comparison of several, or else a table with a headline. */
+
 import { isCustomLock } from '../outcome/limits.ts';
 import { byScenarioAndLock } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
@@ -7,6 +8,7 @@ import { styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
 import { renderComparison } from './comparison.ts';
+import { renderFirstCrash } from './crash-output.ts';
 import { headlineLines, renderScorecard, type ScorecardOptions } from './scorecard.ts';
 import { renderSummary } from './summary.ts';
 
@@ -16,15 +18,16 @@ const paragraph = (lines: readonly string[]): string => (lines.length === 0 ? ''
 export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: ScorecardOptions, options: TerminalOptions): string => {
   const { runs, skipped, isRepeat } = made;
   const card = scorecardOf(made);
-  if (card.test) return renderScorecard(card, { ...scorecardOptions, occasional: new Set(made.test?.occasional) }, options);
   const style = styleOf(options);
+  const crash = renderFirstCrash(runs, style);
+  if (card.test) return crash + renderScorecard(card, { ...scorecardOptions, occasional: new Set(made.test?.occasional) }, options);
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));
   if (runs.length + skipped.length <= 1) return isRepeat && runs.length > 0 ? headline : scope;
   const hasTrials = byScenarioAndLock(runs).size < runs.length;
   // A scorecard cannot show how often a repeated run failed.
   if (card.lock?.isCustom && !hasTrials)
-    return renderScorecard(card, { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial }, options);
+    return crash + renderScorecard(card, { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial }, options);
   if (runs.length > 0 && runs.every(isCustomLock) && !hasTrials) return `${renderComparison(made, options)}${headline}`;
   return `${renderSummary(runs, skipped, options)}${paragraph(drawAnswers(card, style))}${headline}`;
 };

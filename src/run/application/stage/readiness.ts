@@ -24,7 +24,7 @@ const [TURNS, LEAST_TIME_FOR_TURNS] = [4, 4_000];
 export const BACKLOG: Millis = 1_000;
 
 export interface ReadinessOptions {
-  readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable'>;
+  readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable' | 'lastLines'>;
   readonly clock: Clock;
   /** Whether the copy's log has yet to say that it follows a leader. */
   readonly isUnannounced: (copy: string) => boolean;
