@@ -48,7 +48,7 @@ class RunRecord {
   readonly #results: RunResult[] = [];
   readonly #skipped: SkippedRun[] = [];
   readonly #isRepeat: boolean;
-  /** In words. Each has spoiled one run or more. */
+  /** In words. Each has spoiled one run or more, and reports name the first. */
   readonly internalErrors = new Set<string>();
   shard: Shard | undefined;
   /** The seed of the command, which each trial extends. */
@@ -68,10 +68,11 @@ class RunRecord {
   }
 
   get runs(): Omit<Runs, 'version'> {
+    const [failure] = this.internalErrors;
     return {
       runs: this.#results.flat(),
       skipped: this.#skipped,
-      ...(this.internalErrors.size > 0 && { failure: [...this.internalErrors].join('; ') }),
+      ...(failure !== undefined && { failure }),
       ...(this.shard && { shard: this.shard }),
       ...(this.#isRepeat && { isRepeat: true }),
     };
