@@ -89,3 +89,9 @@ it.each(['kill-holder', 'pause-holder', 'cut-off-holder'])(
 it('excuses no repeated job with a restart of servers that keep their locks', () => {
   expect(APPLICATION_STORIES['crash-restart']?.(SCHEDULED, 'etcd')).toMatchObject({ expect: { required: [], allowed: [] } });
 });
+
+it('holds a renewal back for most of a lease, and for longer only if the lock is lost for certain', () => {
+  const cutIn = (scenario: string) => storiesOf(QUEUE, 'single').find(({ name }) => name === scenario)?.story.steps[0];
+  expect(cutIn('clock-jump')).toMatchObject({ name: 'late-renewal', for: 3_333 });
+  expect(cutIn('crash-restart')).not.toHaveProperty('for');
+});

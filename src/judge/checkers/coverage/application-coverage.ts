@@ -103,7 +103,7 @@ export class ApplicationCoverage implements CoverageRule {
     const tested = { hold, successors, during, own };
     // If rivals ask seldom, another run would end alike. It passes, and `leftFirst` keeps it from answering its question.
     if (this.#hasLeftFirst(hold) && this.#interval < renewalInterval(this.#run.lock.session ?? 0))
-      return `${copyOf(hold)} gave up its work before a rival asked, so only luck may have kept them apart.`;
+      return `${copyOf(hold)} gave up its work before a rival asked, so only luck may have kept them apart. Use a longer lease.`;
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
     if (this.#hasLostLock(tested))
       return `The servers no longer had ${copyOf(hold)}'s lock, so something else kept its rivals out, such as an older lock.`;

@@ -65,9 +65,9 @@ export interface Around extends Omit<Outline, 'steps'> {
   readonly sequel?: readonly Step[];
   /**
    * After the servers have lost a lock, the holder's renewal races the rival's attempt, and a holder that wins passes by luck.
-   * So its requests are held back for as long as that cannot end its lease.
+   * So its requests are held back for as long as that cannot end its lease, or to the end of the story if the lock is lost for certain.
    */
-  readonly headStart?: true;
+  readonly headStart?: 'within-lease' | 'to-the-end';
 }
 
 /** Proving and healing a cut would use up a shorter lease. */
@@ -93,7 +93,12 @@ export const undisturbed = (
   const faults: Step[] =
     headStart && renews && lease >= LEAST_LEASE_FOR_CUT
       ? [
-          { ...inside, name: 'late-renewal', inject: CUT, for: headStartOf(application, holder !== undefined) },
+          {
+            ...inside,
+            name: 'late-renewal',
+            inject: CUT,
+            ...(headStart === 'within-lease' && { for: headStartOf(application, holder !== undefined) }),
+          },
           { ...fault, when: NOW, limit: inside.limit },
         ]
       : [{ ...inside, ...fault }];

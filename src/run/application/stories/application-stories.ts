@@ -184,7 +184,7 @@ const afterLossOfServer = (topology: TopologyKind, why: string, fails: typeof ma
 
 /** A server of an unknown kind may keep its locks, and its restart may take most of a lease. */
 const headStartFor = (expect: Expectation, topology: TopologyKind): Pick<Around, 'headStart'> =>
-  allowsViolation(expect) && topology !== 'other' ? { headStart: true } : {};
+  allowsViolation(expect) && topology !== 'other' ? { headStart: 'within-lease' } : {};
 
 /** A fault of the servers meets a holder. If work is due once in a period, it comes between the job and the copies that ask late. */
 const onServers = (application: Application, fault: { name: string; inject: FaultSpec }, around: Around): Story | string => {
@@ -200,7 +200,10 @@ const crashRestart: ForApplication = (application, topology) => {
   const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
   const expect = keepsRows ? holds('PostgreSQL keeps its rows') : afterLossOfServer(topology, 'the server restarted without the lock');
   const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
-  return onServers(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect, ...headStartFor(expect, topology) });
+  // Redis comes back empty unless a replica takes over. On a busy machine, that takes most of a lease.
+  const losesLock = can(topology, 'redis') && nodes === 'all' && !application.isLeader;
+  const headStart = losesLock ? ({ headStart: 'to-the-end' } as const) : headStartFor(expect, topology);
+  return onServers(application, { name: 'crash', inject: { kind: 'kill', nodes } }, { sequel, expect, ...headStart });
 };
 
 const failover: ForApplication = (application, topology) => {
