@@ -35,6 +35,8 @@ export interface Entry {
 
 export const STORE = '';
 
+const PLAIN_WRITES = ['SET', 'SETEX', 'PSETEX'];
+
 const latestOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? created;
 
 /** The owner's own updates. */
@@ -186,9 +188,12 @@ export class Entries {
     if (!keys) return;
     const exchange = this.#traffic.exchange(event.request);
     const earliestAt = exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(TAP, at - 2 * RECORDING_LAG, at);
-    const change: Change = { ...event, line, exchange, earliestAt };
-    exchange?.changes.push(change);
     const open: OpenEntries = keys.get(key) ?? new Map();
+    // Holders may all write the same value. Then a watch takes one's write over another's key for a renewal.
+    const { owner = event.by } = open.get(event.entry) ?? {};
+    const isTakenOver = event.what === 'renewed' && owner !== event.by && PLAIN_WRITES.includes(exchange?.shape ?? '');
+    const change: Change = { ...event, ...(isTakenOver && { what: 'overwritten' }), line, exchange, earliestAt };
+    exchange?.changes.push(change);
     this.#apply(change, open);
     if (open.size > 0) keys.set(key, open);
     else keys.delete(key);

@@ -60,7 +60,8 @@ export const enterLine = ({ asker, entered }: Turn): ProofLine[] => (entered ? [
 const EXITS = { done: 'leaves', left: 'has left', lost: 'reports that it has lost the lock', died: 'dies' } as const;
 
 /** How its hold ended, or its death. */
-export const endLine = ({ asker, exited, died }: Turn, before: Nanos = Number.POSITIVE_INFINITY): ProofLine[] => {
+export const endLine = ({ asker, exited, died, confirmedAt }: Turn, before: Nanos = Number.POSITIVE_INFINITY): ProofLine[] => {
+  if (exited?.how === 'left' && confirmedAt) return [{ at: confirmedAt, line: exited.line, actor: asker, text: 'is still inside' }];
   if (exited) return [{ at: exited.at, line: exited.line, actor: asker, text: EXITS[exited.how] }];
   return died && died.at <= before ? [{ ...died, actor: asker, text: EXITS.died }] : [];
 };

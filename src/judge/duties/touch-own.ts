@@ -1,7 +1,6 @@
 /** Touch only your own: no request deletes, overwrites or prolongs the entry of another holder. Taking over an expired record is no breach. */
 
-import type { Entry } from '../../history/entries.ts';
-import { lastWrite } from '../../history/entries.ts';
+import { type Entry, expiryOf, lastWrite } from '../../history/entries.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { certainlyAhead } from '../../history/stored-lock.ts';
@@ -93,6 +92,14 @@ const isKeyOfOne = (
   return contract.oncePer ? turns.ofOwner({ owner: by, key }, earliestAt).some(wasHeld) : contract.readWrite === true && !victim?.shared;
 };
 
+/** A record that outlasts the work may get the work's result. If that comes late, the key stays taken for no shorter, so it lets nobody in. */
+const storesResult = (change: Change, entry: Entry, { begin, turns }: RunState): boolean => {
+  const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
+  if (what !== 'overwritten' || begin.foundLock?.tenure !== 'period' || at + nanos(ttl) < expiryOf(entry)) return false;
+  const lastExit = turns.ofOwner({ owner: by, key: entry.key }, 0, earliestAt).findLast(wasHeld)?.exited?.at ?? NEVER;
+  return lastExit <= earliestAt;
+};
+
 const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
   const { by: culprit, what, exchange } = change;
   if (culprit === undefined || culprit === entry.owner || !(what === 'deleted' || what === 'overwritten' || what === 'renewed'))
@@ -100,6 +107,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   const victim = holdOn(entry, change.at, run);
   if (what !== 'deleted' && !hasOneHolder(run.contract) && !isKeyOfOne(entry, victim, change, run)) return undefined;
   if (!victim || (what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run))) return undefined;
+  if (storesResult(change, entry, run)) return undefined;
   const { name, verb } = WRONGS[what];
   const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
   const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find((at) => at !== undefined && at <= change.earliestAt);

@@ -1,11 +1,13 @@
 /**
- * Coverage of an application. Its requests cannot be distinguished from its attempts, so a pass rests on time: a holder stayed inside through the
+ * Coverage of an application. Unless its lock was found, no request is known to be an attempt, so a pass rests on time: a holder stayed inside through the
  * faults, for long enough that a rival would have entered, and a rival was at the servers meanwhile.
  */
+
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import type { Turn } from '../../../history/turns.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { span } from '../../../model/phrases.ts';
@@ -109,7 +111,10 @@ export class ApplicationCoverage implements CoverageRule {
       return `The servers no longer had ${copyOf(hold)}'s lock, so something else kept its rivals out, such as an older lock.`;
     const from = this.#testBeganAt(tested);
     const { session, earliestExpiry } = this.#run.lock;
-    const needed = Math.max(this.#interval, this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0);
+    const needed = Math.max(
+      this.#sawRefusal(hold, from) ? 0 : this.#interval,
+      this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0,
+    );
     if (hold.endAt - from < needed) return this.#tooShortInWords(hold, from, needed);
     return this.#hadRival(tested, from)
       ? undefined
@@ -158,6 +163,17 @@ export class ApplicationCoverage implements CoverageRule {
       return (stallsHolder && own.includes(fault)) || delaysLinks || lasts ? fault.provedAt : fault.healAt;
     };
     return Math.max(hold.enterAt, this.#run.servers.promotion?.at ?? 0, ...during.map(beginOf));
+  }
+
+  /** The record shows a whole attempt of a rival, so no time need stand in for one. */
+  #sawRefusal(hold: Hold, since: Nanos): boolean {
+    const { turns, traffic } = this.#run;
+    const { key, process } = turns.of(hold);
+    const isAnswered = (rival: Turn): boolean =>
+      traffic.lockRequestsOf(rival.process, rival.from, rival.to).every(({ reply }) => reply && !reply.error);
+    return turns.all.some(
+      (turn) => turn.asked && turn.key === key && turn.process !== process && turn.from > since && turn.to < hold.endAt && isAnswered(turn),
+    );
   }
 
   #hadRival({ hold, successors, during }: TestedHold, from: Nanos): boolean {

@@ -64,10 +64,14 @@ describe('the trials of a sweep', () => {
     const profile = { ...profileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
     const trials = singleFaults({ ...LEARNED, requests: [request('working', 'script 1')] }, profile);
     const rivalsAt = (fault: string) => trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);
-    expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([
-      [undefined, 'inside'],
-      [undefined, 'inside'],
-    ]);
+    expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([[undefined, 'inside'], []]);
+  });
+
+  it("have names of their own, also for an application's bursts and for similar shapes", () => {
+    const profile = { ...profileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
+    const bursts = [1, 2].map((number) => ({ ...request('working', 'burst'), number, isBurst: true as const }));
+    const trials = singleFaults({ ...LEARNED, requests: [...bursts, request('working', 'a_b'), request('working', 'a.b')] }, profile);
+    expect(new Set(trials.flatMap(({ trial }) => trial.request ?? []))).toEqual(new Set([1, 2]));
     expect(new Set(trials.map(({ name }) => name)).size).toBe(trials.length);
   });
 
