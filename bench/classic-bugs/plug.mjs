@@ -1,11 +1,11 @@
 // node plug.mjs WAY LOCK: runs locks/LOCK.mjs as a `program`, an `application` or a `service`.
-// A lock exports one function. It runs `work(signal)` under the lock, and returns false if the lock was taken.
+// Its `withLock` runs `work(signal)` under the lock, and returns false if the lock was taken.
 import { createServer, get } from 'node:http';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [way, name] = process.argv.slice(2);
-const { default: withLock } = await import(`./locks/${name}.mjs`);
+const { withLock } = await import(`./locks/${name}.mjs`);
 const KEY = 'invoices';
 
 const attempt = (work) => withLock(work).catch((error) => console.error(error.message));

@@ -34,7 +34,8 @@ export class SpanIndex<T extends TimeSpan> {
   }
 }
 
-const countBefore = (spans: readonly TimeSpan[], moment: Nanos): number => {
+/** `spans`: in the order of their beginnings. */
+export const countBefore = (spans: readonly TimeSpan[], moment: Nanos): number => {
   let [low, high] = [0, spans.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -1,4 +1,4 @@
 // The release does not check whose row it deletes.
 import { leaseLock, pool } from '../postgres.mjs';
 
-export default leaseLock(() => pool.query("DELETE FROM leases WHERE name = 'invoices'"));
+export const withLock = leaseLock(() => pool.query("DELETE FROM leases WHERE name = 'invoices'"));

@@ -1,4 +1,4 @@
 // The renewal does not check whose key it prolongs.
 import { KEY, LEASE, lock, redis } from '../redis.mjs';
 
-export default lock({ renew: () => redis.pexpire(KEY, LEASE) });
+export const withLock = lock({ renew: () => redis.pexpire(KEY, LEASE) });

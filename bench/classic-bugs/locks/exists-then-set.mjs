@@ -1,4 +1,4 @@
 // The acquire checks and writes in two requests.
 import { KEY, LEASE, lock, redis } from '../redis.mjs';
 
-export default lock({ acquire: async (token) => !(await redis.exists(KEY)) && redis.set(KEY, token, 'PX', LEASE) });
+export const withLock = lock({ acquire: async (token) => !(await redis.exists(KEY)) && redis.set(KEY, token, 'PX', LEASE) });

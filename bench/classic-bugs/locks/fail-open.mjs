@@ -1,4 +1,4 @@
 // An error counts as a grant.
 import { lock, take } from '../redis.mjs';
 
-export default lock({ acquire: (token) => take(token).catch(() => true) });
+export const withLock = lock({ acquire: (token) => take(token).catch(() => true) });

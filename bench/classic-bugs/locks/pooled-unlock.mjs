@@ -3,7 +3,7 @@ import { isTrue, newPool, pool } from '../postgres.mjs';
 
 const other = newPool();
 
-export default async (work) => {
+export const withLock = async (work) => {
   if (!(await isTrue(pool, 'pg_try_advisory_lock(7)'))) return false;
   await work().finally(() => other.query('SELECT pg_advisory_unlock(7)'));
 };

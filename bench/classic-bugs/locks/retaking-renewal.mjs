@@ -1,4 +1,4 @@
 // A renewal takes a lost lock again, and the work goes on.
 import { extend, lock, take } from '../redis.mjs';
 
-export default lock({ renew: async (token) => (await extend(token)) || take(token) });
+export const withLock = lock({ renew: async (token) => (await extend(token)) || take(token) });

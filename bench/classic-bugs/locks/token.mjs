@@ -1,4 +1,4 @@
 // Correct: SET NX PX with a token, and a compare-and-delete.
 import { lock } from '../redis.mjs';
 
-export default lock();
+export const withLock = lock();

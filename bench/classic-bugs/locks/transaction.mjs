@@ -1,7 +1,7 @@
 // Correct: it waits for an advisory lock that ends with its transaction.
 import { withConnection } from '../postgres.mjs';
 
-export default (work) =>
+export const withLock = (work) =>
   withConnection(async (client, lost) => {
     await client.query('BEGIN');
     await client.query('SELECT pg_advisory_xact_lock(7)');

@@ -6,23 +6,15 @@ import { ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Entry } from '../entries.ts';
 import { NEVER } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
-import type { HeldTurn } from '../turns.ts';
+import type { KeyActivity } from './key-activity.ts';
 
 export interface Attempt {
   readonly requests: [Exchange, ...Exchange[]];
   /** The entries that its requests created. */
   readonly entries: Entry[];
+  readonly from: Nanos;
   /** When it got its last reply, or stopped waiting in a queue. */
   to: Nanos;
-}
-
-/** What one process did about one key. */
-export interface KeyActivity {
-  readonly process: string;
-  readonly key: string;
-  readonly requests: readonly Exchange[];
-  readonly entries: readonly Entry[];
-  readonly holds: readonly HeldTurn[];
 }
 
 /** When the client knew the outcome of a request: at its reply, or else at the end of its connection. */
@@ -51,7 +43,7 @@ export const attemptsIn = (
     if (open && (isQueued || (!isRepeat && request.at - open.to < ROUND_TRIP))) open.requests.push(request);
     else if (created.length > 0 || mayAsk(request)) {
       if (open) open.to = Math.min(open.to, request.at);
-      open = { requests: [request], entries: [], to: request.at };
+      open = { requests: [request], entries: [], from: request.at, to: request.at };
       attempts.push(open);
     } else continue;
     open.entries.push(...created);

@@ -8,25 +8,18 @@
  * can explain it, and a copy may use its grant until it sends a release.
  */
 
-import { namesKey } from '../../model/conversation.ts';
 import type { FoundLock } from '../../model/found-lock.ts';
-import { grouped } from '../../model/grouped.ts';
 import { lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
-import { type Entries, type Entry, renewalsOf } from '../entries.ts';
-import { SpanIndex } from '../span-index.ts';
+import { type Entry, renewalsOf } from '../entries.ts';
+import { countBefore, SpanIndex } from '../span-index.ts';
 import { type Moment, NEVER } from '../time-span.ts';
-import type { Change, Exchange, Traffic } from '../traffic.ts';
-import type { HeldTurn, Turn, Turns } from '../turns.ts';
-import { type Attempt, attemptsIn, type KeyActivity, settledAt } from './attempts.ts';
+import type { Change, Exchange } from '../traffic.ts';
+import type { HeldTurn, Turn } from '../turns.ts';
+import { type Attempt, attemptsIn, settledAt } from './attempts.ts';
+import { activitiesOf, type Evidence, firstRequestOf, type KeyActivity, lastGrantOf } from './key-activity.ts';
 import { serverKeysOf } from './server-keys.ts';
-
-interface Evidence {
-  readonly turns: Turns;
-  readonly entries: Entries;
-  readonly traffic: Traffic;
-}
 
 /** The shapes of a lock's requests, by what they were seen to do. */
 const shapesOf = (changes: readonly (Change | undefined)[], { acquires }: FoundLock): ReadonlySet<string> =>
@@ -44,6 +37,8 @@ class TurnInference {
   readonly #evidence: Evidence;
   readonly #releases: ReadonlySet<string>;
   readonly #renewals: ReadonlySet<string>;
+  /** The attempts that have led to a hold. */
+  readonly #used = new Set<Attempt>();
   readonly all: Turn[] = [];
   readonly ofHold = new Map<HeldTurn, HeldTurn>();
 
@@ -56,10 +51,16 @@ class TurnInference {
 
   add(activity: KeyActivity): void {
     const mayAsk = ({ shape, unlocks }: Exchange): boolean => !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
-    const unused = new Set(attemptsIn(activity, mayAsk, this.#evidence.traffic));
+    const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
     const held: HeldTurn[] = [];
+    let [earlier, seen] = [[] as Attempt[], 0];
     for (const hold of activity.holds) {
-      const turn = this.#turnOf(hold, held.at(-1), unused, activity);
+      const count = Math.max(seen, countBefore(attempts, hold.from));
+      // A grant may wait for its hold while another thread enters. A refusal explains only the next hold.
+      const isSpare = (attempt: Attempt): boolean =>
+        !this.#used.has(attempt) && attempt.entries.some((entry) => mayRelyOn(entry, hold.from));
+      [earlier, seen] = [[...earlier.filter(isSpare), ...attempts.slice(seen, count)], count];
+      const turn = this.#turnOf(hold, held.at(-1), earlier, activity);
       if (turn !== held.at(-1)) held.push(turn);
       this.ofHold.set(hold, turn);
     }
@@ -68,23 +69,22 @@ class TurnInference {
       this.#end(turn, turn.entered.at, held[index + 1]?.from ?? NEVER, activity);
       spans.add('', turn);
     }
-    for (const { requests, entries, to } of unused) {
+    for (const { requests, entries, to } of attempts.filter((attempt) => !this.#used.has(attempt))) {
       const [{ at, line }] = requests;
       if (spans.touching('', at).length > 0) continue;
       const { process, key } = activity;
       const turn: Turn = { asker: process, process, key, isInferred: true, asked: { at, line }, earliestGrant: at, from: at, to };
       // A copy may take the lock, and find no work.
       const isGranted = entries.some((entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply);
-      if (isGranted) this.#end(Object.assign(turn, { grantedAt: to }), to, NEVER, activity);
+      if (isGranted) this.#end(Object.assign(turn, { grantedAt: to }), to, Math.max(...entries.map((entry) => entry.to)), activity);
       else this.#add(turn);
     }
   }
 
-  /** Removes the hold's attempt from `unused`. @returns `previous` if the hold belongs to that turn */
-  #turnOf(hold: HeldTurn, previous: HeldTurn | undefined, unused: Set<Attempt>, activity: KeyActivity): HeldTurn {
+  /** `earlier`: the attempts that may have led to the hold. @returns `previous` if the hold belongs to that turn */
+  #turnOf(hold: HeldTurn, previous: HeldTurn | undefined, earlier: readonly Attempt[], activity: KeyActivity): HeldTurn {
     const { process, key } = activity;
     const { at } = hold.entered;
-    const earlier = [...unused].filter(({ requests: [first] }) => first.at <= at);
     const grants = earlier.filter(({ entries }) => entries.some((entry) => mayRelyOn(entry, at)));
     const isBeside = previous !== undefined && previous.to > at;
     const grant = grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
@@ -97,20 +97,19 @@ class TurnInference {
 
     // Without a release, the hold may be further work under a grant that has run out. That is an overrun, and no attempt.
     const isNewAttempt = (!isUnreleased || isBeside) && !this.#isHandedOver(hold, key);
-    const attempt =
-      grant ?? (isNewAttempt ? earlier.findLast(({ requests: [first] }) => first.at > (previous?.entered.at ?? 0)) : undefined);
+    const attempt = grant ?? (isNewAttempt ? earlier.at(-1) : undefined);
     const turn: HeldTurn = { ...hold, asker: isBeside ? hold.asker : process, key, isInferred: true };
     if (!attempt) return turn;
-    unused.delete(attempt);
+    this.#used.add(attempt);
     const [{ at: from, line }] = attempt.requests;
     const grantedAt = attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
     return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
   }
 
   /** Whether a hold without a grant of its own is further work of that turn. */
-  #continues(previous: HeldTurn, { key: work, from: at }: HeldTurn, { holds, key, process }: KeyActivity): boolean {
-    if (holds.some((other) => other.key === work && other.from < at && other.to > at)) return false;
-    const { entries } = this.#evidence;
+  #continues(previous: HeldTurn, { key: work, from: at }: HeldTurn, { key, process }: KeyActivity): boolean {
+    const { entries, turns } = this.#evidence;
+    if (turns.ofProcess(process, at, at).some((other) => other.key === work && other.from < at && other.to > at)) return false;
     const present = entries.ofKey(key, at);
     if (present.some(({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG)) return true;
     const isWatched = entries.stores.every((store) => entries.watchedSince(store, at) <= previous.from);
@@ -127,8 +126,8 @@ class TurnInference {
   }
 
   /** The request that gave up the grant that the turn had at `heldAt`, or else the first one that tried to. */
-  #releaseAfter(turn: Turn, heldAt: Nanos, before: Nanos, { requests, entries }: KeyActivity): Exchange | undefined {
-    const grant = entries.findLast(({ created }) => created.earliestAt <= heldAt);
+  #releaseAfter(turn: Turn, heldAt: Nanos, before: Nanos, activity: KeyActivity): Exchange | undefined {
+    const grant = lastGrantOf(activity, heldAt);
     const removal = grant && releaseOf(grant)?.exchange;
     if (removal && removal.at <= before && removal.at >= heldAt) return removal;
     // Any transaction ends with COMMIT, and only the lock's own releases it.
@@ -136,13 +135,13 @@ class TurnInference {
     const isRelease = ({ shape, unlocks, connection }: Exchange): boolean =>
       unlocks === true || (this.#releases.has(shape) && connection === (ownConnection ?? connection));
     const since = turn.exited?.how === 'left' ? heldAt : turn.to - OUTPUT_DELAY;
-    return requests.find((request) => request.at >= Math.max(heldAt, since) && request.at <= before && isRelease(request));
+    return firstRequestOf(activity, Math.max(heldAt, since), before, isRelease);
   }
 
   /** A turn with a grant ends with its release. Without one, the copy may still be busy under its lock, or keep it on purpose. */
   #end(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
     const release = this.#releaseAfter(turn, heldAt, next, activity);
-    const keptUntil = activity.entries.findLast(({ created }) => created.earliestAt <= heldAt)?.to ?? turn.to;
+    const keptUntil = lastGrantOf(activity, heldAt)?.to ?? turn.to;
     const unreleased = Math.min(keptUntil, this.#lock.tenure === 'work' ? turn.to + BACKOFF : NEVER);
     turn.to = Math.max(turn.to, Math.min(next, release ? settledAt(release, this.#evidence.traffic) : unreleased));
     this.#add(Object.assign(turn, release && { release }));
@@ -158,33 +157,13 @@ class TurnInference {
   }
 }
 
-/** Whether the request names the key or a place in its queue, or has changed it. */
-const concerns = (request: Exchange, key: string): boolean =>
-  namesKey(request, key) ||
-  request.keys?.some((named) => named.startsWith(`${key}/`)) === true ||
-  request.changes.some((change) => change.key === key);
-
 /** Call it after the last line, since a change may be recorded after the hold that it granted. */
 export const inferTurns = (lock: FoundLock, processes: readonly string[], evidence: Evidence): void => {
-  const { turns, entries, traffic } = evidence;
+  const { turns, entries } = evidence;
   const { held } = turns;
   const serverKeys = serverKeysOf(held, lock, entries);
   const inference = new TurnInference(lock, evidence);
-  const keys = new Set(lock.isQueue ? [] : [...serverKeys.values(), ...entries.all.map(({ key }) => key)]);
-  // A statement of PostgreSQL, or a request about a session, names no key.
-  const hasOneKey = keys.size === 1 && serverKeys.size === held.length;
-  const holdsOf = grouped(held, (hold) => `${hold.process} ${serverKeys.get(hold)}`);
-  for (const process of processes) {
-    const sent = traffic.lockRequestsOf(process, 0, NEVER);
-    for (const key of keys)
-      inference.add({
-        process,
-        key,
-        requests: hasOneKey ? sent : sent.filter((request) => concerns(request, key)),
-        entries: entries.ofKey(key, 0, NEVER).filter(({ owner }) => owner === process),
-        holds: holdsOf.get(`${process} ${key}`) ?? [],
-      });
-  }
+  if (!lock.isQueue) for (const activity of activitiesOf(processes, serverKeys, evidence)) inference.add(activity);
   const { all, ofHold } = inference;
   for (const hold of held.filter((one) => !ofHold.has(one))) {
     const turn = { ...hold, key: serverKeys.get(hold) ?? hold.key, isInferred: true } as const;

@@ -1,7 +1,7 @@
 /** Describes a custom lock in the same form as the built-in ones. */
 
 import { relative } from 'node:path';
-import { type CustomLock, hasLease, isOnRecord, type Source } from '../../model/custom-lock.ts';
+import { applicationOf, type CustomLock, hasLease, isOnRecord, type Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
@@ -22,7 +22,8 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
     lease: hasLease(traits) && !clientsOf(on)?.sessions,
     ...(traits.contract && { contract: traits.contract }),
     ...(traits.fenced && { fenced: true }),
-    ...(clientsOf(on)?.leaseStep === 1_000 && { wholeSeconds: true }),
+    // The lease of an application is measured, and no story asks for it.
+    ...(clientsOf(on)?.leaseStep === 1_000 && !applicationOf(traits) && { wholeSeconds: true }),
     options: {},
     keys: (resource) => (steeringOf(traits) === 'orders' && isOnRecord(on, traits) ? [traits.confined ? resource : traits.key] : []),
     customLock,

@@ -1,0 +1,72 @@
+/** Sorts the record of an application by process and key. */
+
+import { namesKey } from '../../model/conversation.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { Entries, Entry } from '../entries.ts';
+import { countBefore } from '../span-index.ts';
+import { NEVER } from '../time-span.ts';
+import type { Exchange, Traffic } from '../traffic.ts';
+import type { HeldTurn, Turns } from '../turns.ts';
+
+/** What one process did about one key, in the order of time. */
+export interface KeyActivity {
+  readonly process: string;
+  readonly key: string;
+  readonly requests: Exchange[];
+  readonly entries: Entry[];
+  readonly holds: HeldTurn[];
+}
+
+/** The parts of the record from which turns are inferred. */
+export interface Evidence {
+  readonly turns: Turns;
+  readonly entries: Entries;
+  readonly traffic: Traffic;
+}
+
+/** The keys that a request has changed, or that it names: whole, by their beginning, or by a place in their queue. */
+const keysOf = (request: Exchange, known: ReadonlySet<string>): Set<string> => {
+  const named = (request.keys ?? []).flatMap((name) =>
+    name.endsWith('…') ? [...known].filter((key) => namesKey(request, key)) : [name, name.replace(/\/[^/]*$/, '')],
+  );
+  return new Set([...named, ...request.changes.map(({ key }) => key)].filter((key) => known.has(key)));
+};
+
+export const activitiesOf = (
+  processes: readonly string[],
+  serverKeys: ReadonlyMap<HeldTurn, string>,
+  { turns, entries, traffic }: Evidence,
+): KeyActivity[] => {
+  const activities = new Map<string, KeyActivity>();
+  const activityOf = (process: string, key: string): KeyActivity => {
+    const activity = activities.get(`${process} ${key}`) ?? { process, key, requests: [], entries: [], holds: [] };
+    activities.set(`${process} ${key}`, activity);
+    return activity;
+  };
+  const keys = new Set([...serverKeys.values(), ...entries.all.map(({ key }) => key)]);
+  // A statement of PostgreSQL, or a request about a session, names no key.
+  const hasOneKey = keys.size === 1 && serverKeys.size === turns.held.length;
+  for (const [hold, key] of serverKeys) activityOf(hold.process, key).holds.push(hold);
+  for (const entry of entries.all) if (entry.owner !== undefined) activityOf(entry.owner, entry.key).entries.push(entry);
+  for (const request of processes.flatMap((process) => traffic.lockRequestsOf(process, 0, NEVER)))
+    for (const key of hasOneKey ? keys : keysOf(request, keys)) activityOf(request.by, key).requests.push(request);
+  return [...activities.values()];
+};
+
+/** The last entry that the process had asked for by then. Its change may be recorded later. */
+export const lastGrantOf = ({ entries }: KeyActivity, at: Nanos): Entry | undefined => {
+  let count = countBefore(entries, at);
+  while ((entries[count]?.created.earliestAt ?? NEVER) <= at) count += 1;
+  return entries[count - 1];
+};
+
+export const firstRequestOf = (
+  { requests }: KeyActivity,
+  from: Nanos,
+  to: Nanos,
+  fits: (request: Exchange) => boolean,
+): Exchange | undefined => {
+  for (let index = countBefore(requests, from), request = requests[index]; request && request.at <= to; request = requests[++index])
+    if (fits(request)) return request;
+  return undefined;
+};
