@@ -43,7 +43,7 @@ interface View extends Omit<Loss, 'without' | 'promoted'> {
 export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
   // The watch of PostgreSQL polls for an expiry. A snapshot may show it a moment sooner, but names no entry.
   const order = ({ at, entry }: View): Nanos => (!entry && lockNameOf(hold.key) ? at + RECORDING_LAG : at);
-  for (const { servers, ...view } of [...watchedViews(hold, run), ...snapshotViews(hold, run)].toSorted(
+  for (const { servers, ...view } of [...watchedViews(hold, run), ...takeoverViews(hold, run), ...snapshotViews(hold, run)].toSorted(
     (one, other) => order(one) - order(other),
   )) {
     const promoted = promotionSince(hold, view.at, run);
@@ -145,6 +145,27 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
         : [],
     )
     .toSorted((one, other) => one.line - other.line);
+};
+
+/**
+ * A Redis that restarts or is promoted without a key reports no removal, but its watch shows that the key is missing. A program with an events
+ * file needs this, since the test cannot send a rival for its key.
+ */
+const takeoverViews = (hold: Hold, run: RunState): View[] => {
+  const { begin, entries, servers } = run;
+  if (!begin.work || begin.witness || !isRedis(begin) || hold.snapshots.length > 0) return [];
+  const [granted] = grantedEntriesOf(hold, run);
+  if (!granted) return [];
+  const { key, owner } = granted;
+  const presenceOn = (store: string, at: Nanos): Presence => {
+    if (entries.watchedSince(store, at + RECORDING_LAG) > at) return 'unknown';
+    const isOwn = entries.ofKey(key, at, at + RECORDING_LAG).some((entry) => entry.node === store && entry.owner === owner);
+    return isOwn || entries.copiesOn(store, key, at, at + RECORDING_LAG).length > 0 ? 'own' : 'absent';
+  };
+  const restarts = entries.stores.map((store) => ({ at: entries.watchedSince(store, hold.certainAt), line: hold.certainLine }));
+  return [...servers.promotions, ...restarts]
+    .filter(({ at }) => at > hold.enterAt && at < hold.certainAt)
+    .map(({ at, line }) => ({ at, line, how: 'missing', servers: new Map(entries.stores.map((store) => [store, presenceOn(store, at)])) }));
 };
 
 const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {

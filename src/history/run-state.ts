@@ -81,7 +81,7 @@ export class RunState {
   /** Applies the next line. `line`: its number, from 1. */
   observe(event: HistoryEvent, line: number): StateChange | undefined {
     if (event.type === 'fault') this.servers.fault(event, this.faults.see(event, line));
-    else if (event.type === 'milestone') this.servers.milestone(event);
+    else if (event.type === 'milestone') this.servers.milestone(event, line);
     else if (event.type === 'gap') this.pauses.add(event);
     else if (event.type === 'observed') this.holds.attach(this.snapshots.add(event, line));
     else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);

@@ -13,6 +13,7 @@ import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
 export interface Promotion {
   readonly node: string;
   readonly at: Nanos;
+  readonly line: number;
 }
 
 export class ServerState {
@@ -75,9 +76,9 @@ export class ServerState {
     this.#update(at);
   }
 
-  milestone({ what, node, at }: EventOf<'milestone'>): void {
+  milestone({ what, node, at }: EventOf<'milestone'>, line: number): void {
     if (what !== 'promoted' || node === undefined) return;
-    this.promotions.push({ node, at });
+    this.promotions.push({ node, at, line });
     this.primary = node;
     this.#update(at);
   }

@@ -99,7 +99,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    * several, and reports them in its work log.
    */
   readonly jobDuration?: Millis;
-  /** The keys of such a program's locks. `null`: they have a lease, but are not named after its jobs. Absent where they are not looked for. */
+  /** Only in the runs of older versions, in place of `foundLock`: how its keys are named after its jobs. `null`: they are not. */
   readonly jobLock?: JobLock | null;
   /** The lock behind the holds of a self-driven program. Absent if the preflight has not found it. */
   readonly foundLock?: FoundLock;

@@ -34,8 +34,6 @@ const nameOfJob = ({ namedBy, lastWord }: Naming, { writer, key }: JobLine): str
 export const namesOfJob = (job: JobLine): string[] =>
   NAMINGS.filter(({ namedBy }) => namedBy === 'job').map((naming) => nameOfJob(naming, job));
 
-export const serverKeyOf = (lock: JobLock, job: JobLine): string => `${lock.prefix}${nameOfJob(lock, job)}${lock.suffix}`;
-
 /** Matches the keys of all jobs. */
 export const patternOf = ({ prefix, suffix }: JobLock): string => `${prefix}*${suffix}`;
 

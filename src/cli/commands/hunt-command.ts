@@ -8,7 +8,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { CAUSES } from '../../run/hunt/cause.ts';
 import { hunt } from '../../run/hunt/hunter.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
-import { profileOf } from '../../run/hunt/profile.ts';
+import { huntProfileOf } from '../../run/hunt/profile.ts';
 import { combinationsOn, drawSchedule } from '../../run/hunt/schedule.ts';
 import { storyOf } from '../../run/hunt/schedule-story.ts';
 import { planStory } from '../../run/hunt/story-runner.ts';
@@ -75,7 +75,7 @@ const selectSample = async (command: readonly string[], context: CommandContext)
     throw new UsageError('hunt kills Redis servers, and so cannot use those of --own-redis', { hint: 'Add --infra auto.' });
   const seed = seedIn(flags);
   const lock = await lockFor(command, context);
-  const profile = profileOf(lock, ttl);
+  const profile = huntProfileOf(lock, ttl);
   const { scenario } = planStory(storyOf(drawSchedule(profile, seed, 0), profile), { lock, topology: profile.topology }, seed);
   const overrides = { lockOptions: lockOption };
   const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
@@ -84,7 +84,7 @@ const selectSample = async (command: readonly string[], context: CommandContext)
 
 const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
   const { lock, topology } = sample.plan;
-  const profile = profileOf(lock, flags.ttl);
+  const profile = huntProfileOf(lock, flags.ttl);
   const known = combinationsOn(profile).size;
   const stored = flags.resume && readHunt(lock.name, topology, flags.seed);
   const seed = stored?.seed ?? sample.seed;

@@ -4,7 +4,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
-import { profileOf } from '../../run/hunt/profile.ts';
+import { huntProfileOf } from '../../run/hunt/profile.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
 import { Sweep, type SweepProgress } from '../../run/hunt/sweep/sweep.ts';
 import { NOTHING_TRIED } from '../../run/hunt/tally.ts';
@@ -45,7 +45,7 @@ export const makeTestRuns = async (
   const sweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
     if (reason !== undefined) return record.skipSweep(reason);
-    const profile = profileOf(lock, flags.ttl);
+    const profile = huntProfileOf(lock, flags.ttl);
     using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
     using line = progress.ofRun('sweep');
     await new Sweep({

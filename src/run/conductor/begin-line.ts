@@ -8,7 +8,7 @@ import { steeringOf } from '../../model/lock-profile.ts';
 import { askerNames, hasTrials, isLongWork } from '../../model/scenario.ts';
 import { witnessOf } from '../../model/service.ts';
 import type { Clock, Origin } from '../../model/time.ts';
-import { ARRANGEMENTS } from '../../model/topology.ts';
+import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
@@ -39,8 +39,11 @@ export const beginLineOf = (
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !isOnRecord(topology, traits) || (!hasOneHolder(contract) && takesOrders);
   const isUnkept = !story.steps.some(({ detain }) => detain) && !(traits?.service?.callsWork && hasTrials(story));
+  // The runs of older versions have `jobLock` or `locks` in place of `foundLock`.
+  const isFound = takesOrders ? !traits?.unseen : Boolean(traits?.foundLock ?? traits?.jobLock ?? traits?.service?.locks);
+  const hasLeasedJobs = !takesOrders && !traits?.service && can(topology, 'redis') && traits?.ownTtl !== null;
   // The judge looks for the lock of each key that the work names, unless the test keeps the holders of an application inside.
-  const hasLockPerKey = traits?.jobLock !== undefined || (traits?.service !== undefined && (!application || isUnkept));
+  const hasLockPerKey = hasLeasedJobs || (traits?.service !== undefined && (!application || isUnkept));
   // An adapter keeps the question of a story. An application has stories of its own.
   const asked = askedBy((application || traits?.keepsLock ? undefined : scenario.stories[topology]) ?? story, topology);
   return {
@@ -58,7 +61,7 @@ export const beginLineOf = (
     ...(contract && { contract }),
     ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),
-    ...((traits?.unseen || (application && !traits?.foundLock)) && { notFound: true }),
+    ...(!isFound && { notFound: true }),
     ...(isUnseen && { unseen: true }),
     ...((traits ? traits.renews : hasSessions) && { renewed: true }),
     ...(fenced && { fenced: true }),
@@ -78,7 +81,7 @@ export const beginLineOf = (
     }),
     ...(traits?.foundLock && { foundLock: traits.foundLock }),
     ...(hasLockPerKey && { lockPer: traits?.isQueue ? 'job' : 'key' }),
-    ...(traits?.jobLock === null && { unwatched: true }),
+    ...(hasLeasedJobs && !isFound && { unwatched: true }),
     ...((lock.customLock?.source.kind !== 'program' || hasProcessorTime()) && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),
     ...(lock.customLock && !application && hasHiddenLease(lock.customLock) && { askedTtl: ttl }),

@@ -27,7 +27,6 @@ import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { beginLineOf } from './begin-line.ts';
 import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
-import { JobLockObserver } from './job-lock-observer.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
@@ -131,9 +130,6 @@ export class Conductor implements Disposable {
       wrote,
     });
     watch.onEvent((event) => observer.onEvent(event));
-    const jobLock = plan.lock.customLock?.traits.jobLock;
-    using jobObserver = jobLock ? new JobLockObserver({ jobLock, cluster, writer, clock, wrote }) : undefined;
-    if (jobObserver) watch.onEvent((event) => jobObserver.onEvent(event));
     using _ = watchWallClock(clock, (by) => writer.append({ type: 'clock', by }, clock.now()));
     const [harness, patience] = [harnessOf(this.#servers), harnessPatience(story.workload.ttl)];
     using __ = watchHarness(
@@ -180,7 +176,6 @@ export class Conductor implements Disposable {
     progress.doing('contenders finishing');
     const { jobDuration } = plan.lock.customLock?.traits ?? {};
     if (jobDuration !== undefined) await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
-    jobObserver?.end();
     service?.[Symbol.dispose]();
     await contenders.finish(STOP_LIMIT + longestHold(story));
     await observer.end();

@@ -24,6 +24,8 @@ export const outcomeOf = (judged: Judged, runErrors: readonly unknown[], removal
 export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
+    // The witness tells a report what was judged in place of the lock.
+    ...(judged.begin?.notFound && judged.begin.work && { witness: 'events' as const }),
     ...(judged.begin?.witness && { witness: judged.begin.witness }),
     ...(judged.begin?.notFound && { lockNotFound: true as const }),
     verdict: judged.verdict,

@@ -8,7 +8,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { result } from '../../report/result.fixture.ts';
 import { type HuntOptions, hunt } from './hunter.ts';
 import type { Find } from './investigate.ts';
-import { profileOf } from './profile.ts';
+import { huntProfileOf } from './profile.ts';
 import type { StoryRun } from './story-runner.ts';
 import { NOTHING_TRIED } from './tally.ts';
 
@@ -35,7 +35,7 @@ const huntWith = async (outcomeOf: (run: StoryRun) => RunResult | false, runs = 
   };
   const hunting = hunt({
     runner: { subject: { lock, topology: 'independent' }, canRun: () => true, discard: () => {}, run },
-    profile: profileOf(lock, undefined),
+    profile: huntProfileOf(lock, undefined),
     seed: 'a',
     scope: 'own',
     jobs: 1,

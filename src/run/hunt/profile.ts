@@ -54,7 +54,7 @@ const OTHER_TTL: Millis = 3_000;
 const VOTERS = 5;
 
 /** `requested`: the lease of `--ttl`. */
-export const profileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
+export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
   const { on, source, traits } = lock.customLock ?? {};
   if (traits?.sharesLinks)
     throw new UsageError('a hunt cuts the links of one contender, and with {announce} all contenders share them', { hint: 'Use run.' });

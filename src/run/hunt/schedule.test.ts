@@ -7,7 +7,7 @@ import { faultsOf } from '../../model/scenario.ts';
 import { itForSeeds } from '../../model/seeds.fixture.ts';
 import { customLockDefinition } from '../planning/custom-lock-definition.ts';
 import { completeScenario, mistakesIn } from '../planning/scenario-file/check-scenario.ts';
-import { type HuntProfile, profileOf } from './profile.ts';
+import { type HuntProfile, huntProfileOf } from './profile.ts';
 import { combinationsIn, combinationsOn, drawSchedule } from './schedule.ts';
 import { storyOf } from './schedule-story.ts';
 import { planStory } from './story-runner.ts';
@@ -33,11 +33,11 @@ const LOCKS = [
 ];
 
 describe('drawn schedules', () => {
-  const profile = profileOf(redlock, undefined);
+  const profile = huntProfileOf(redlock, undefined);
 
   for (const lock of LOCKS)
     itForSeeds(`fit ${lock.name}`, { quick: 30, full: 100 }, (seeds) => {
-      const own = profileOf(lock, undefined);
+      const own = huntProfileOf(lock, undefined);
       for (const schedule of schedulesOn(own, seeds.length)) {
         const { story } = planStory(storyOf(schedule, own), { lock, topology: own.topology }, 'a');
         expect(faultsOf(story)).toMatchObject(schedule.faults.map(({ fault }) => fault));

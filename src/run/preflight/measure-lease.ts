@@ -14,7 +14,17 @@ import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { serverNamesOf, sharesLinks } from '../testbed/users-servers.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
 import { handTo, isLeaseNeeded, keepsLockInWords, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
-import { endHold, FIRST_GRANT, firstEnter, isEnter, orAsService, reportedTraits, ServiceFound, SILENT_WAIT } from './observe-lock.ts';
+import {
+  EventsFound,
+  endHold,
+  FIRST_GRANT,
+  firstEnter,
+  isEnter,
+  orAsService,
+  reportedTraits,
+  ServiceFound,
+  SILENT_WAIT,
+} from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks, SEMAPHORE_QUESTION } from './second-copy.ts';
 import { checkUnusedLinks, type LinkUse } from './unused-links.ts';
@@ -104,7 +114,7 @@ const findTraits = async (
   });
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, options);
-  if (processOf(enter.writer) !== enter.writer) throw new ServiceFound();
+  if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
   const { word } = reported;

@@ -14,10 +14,9 @@ import type { Workload } from '../../model/scenario.ts';
 import { type Millis, millis } from '../../model/time.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
-import { observeJob, unreadableWorkLog } from '../application/preflight/observe-job.ts';
-import { actsAsService } from '../application/preflight/observe-service.ts';
-import { preflightOfService } from '../application/preflight/service-preflight.ts';
-import { LOAD_HINT } from '../application/preflight/service-refusals.ts';
+import { actsAsService } from '../application/preflight/choose-witness.ts';
+import { preflightOfApplication } from '../application/preflight/preflight.ts';
+import { LOAD_HINT, unreadableWorkLog } from '../application/preflight/service-refusals.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
@@ -32,7 +31,6 @@ import {
   keyOfLock,
   leaseOf,
   leaseOfSession,
-  NoKeyError,
   noKeyFound,
   RELEASE_LIMIT,
   releasedBeforeEnter,
@@ -75,6 +73,9 @@ export const observeLock = (source: Source, on: TopologyKind, options: Preflight
 /** The program takes locks without saying so. It is started again, as a service. */
 export class ServiceFound extends Error {}
 
+/** It reports its holds in the events file. */
+export class EventsFound extends ServiceFound {}
+
 /** Observes a service as such, and anything else with `observe`, which may find out that it is a service too. */
 export const orAsService = async <T>(
   source: Source,
@@ -82,12 +83,14 @@ export const orAsService = async <T>(
   options: PreflightOptions,
   observe: () => Promise<T>,
 ): Promise<T | ObservedLock> => {
-  if (source.kind === 'program' && source.service) {
+  if (source.kind !== 'program') return observe();
+  const asApplication = (writesEvents: boolean): Promise<ObservedLock> => {
     if (options.confinedOn !== undefined) throw ownWorkOnExternalServers(sourceInWords(source));
-    return preflightOfService(source, on, options);
-  }
+    return preflightOfApplication(source, on, options, { writesEvents });
+  };
+  if (source.service) return asApplication(false);
   return observe().catch((error: unknown) => {
-    if (error instanceof ServiceFound && source.kind === 'program') return orAsService({ ...source, service: {} }, on, options, observe);
+    if (error instanceof ServiceFound) return asApplication(error instanceof EventsFound);
     throw error;
   });
 };
@@ -97,7 +100,6 @@ const ownWorkOnExternalServers = (name: string): UsageError =>
 
 const observeSource = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> => {
   const name = sourceInWords(source);
-  const isConfined = options.confinedOn !== undefined;
   await using bed = await PreflightBed.open(options);
   try {
     await bed.prepare(source, on, WORKLOAD);
@@ -108,14 +110,7 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     const enter = await firstEnter(bed, name, options.say, source.kind === 'program');
     await checkLinksAreUsed(bed, name, options.say);
     // A job queue names its jobs: `c1/job-7`.
-    const isSelfDriven = processOf(enter.writer) !== enter.writer;
-    if (isSelfDriven) {
-      if (isConfined) throw ownWorkOnExternalServers(name);
-      const traits = await observeJob(bed, name, on, enter, options.contract).catch((error: unknown) => {
-        throw error instanceof NoKeyError ? new ServiceFound() : error;
-      });
-      return { customLock: { source, on, traits }, servers: await servers.serversInUse(undefined) };
-    }
+    if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
     const broken = options.contract?.reentrant && (await inspectInnerRelease(bed, name, before, enter, options));
     if (broken) return { customLock: { source, on, traits: broken }, servers: await servers.serversInUse(broken.key) };
     const hold = await inspectFirstHold(bed, name, on, before, enter, options);

@@ -25,15 +25,12 @@ export const timeLeft = (keys: Keys, key: string): Millis => {
 
 export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]?.pttl ?? -1) >= 0;
 
-/** No server shows the lock. A self-driven program is judged by its work then. */
-export class NoKeyError extends UsageError {}
-
 /** The lock uses its servers, and no single key there shows its holder. It is started again, and tested by its behaviour. */
 export class UnseenLock extends Error {}
 
 export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
   const { defaultAddress, variable, unseenHint } = clientsOf(on) ?? {};
-  return new NoKeyError(`${name} reported that it had the lock, but there was no key on any server (${ARRANGEMENTS[on].words})`, {
+  return new UsageError(`${name} reported that it had the lock, but there was no key on any server (${ARRANGEMENTS[on].words})`, {
     hint: `Does it use another server, such as ${defaultAddress}? ${variable} has the right address.${unseenHint ? ` ${unseenHint}` : ''}`,
   });
 };
@@ -111,13 +108,13 @@ export const removedKeys = (bed: PreflightBed, keys: readonly string[]): Promise
   firstKeys(bed, keys, (now, key) => !now.has(key));
 
 /** The servers show what is left of a lease a moment after the grant. Libraries use round numbers, so the lease is rounded up to 100 ms. */
-export const roundedLease = (longest: Millis): Pick<LockTraits, 'ownTtl'> => {
+export const roundedLease = (longest: Millis, asked = PREFLIGHT_TTL): Pick<LockTraits, 'ownTtl'> => {
   if (longest < 0) return { ownTtl: null };
-  return longest <= PREFLIGHT_TTL && longest > PREFLIGHT_TTL - 900 ? {} : { ownTtl: Math.ceil(longest / 100) * 100 };
+  return longest <= asked && longest > asked - Math.min(900, asked / 4) ? {} : { ownTtl: Math.ceil(longest / 100) * 100 };
 };
 
-export const leaseOf = (snapshots: readonly Keys[], key: string): Pick<LockTraits, 'ownTtl'> =>
-  roundedLease(Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease))));
+export const leaseOf = (snapshots: readonly Keys[], key: string, asked?: Millis): Pick<LockTraits, 'ownTtl'> =>
+  roundedLease(Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease))), asked);
 
 /** A holder that renews its session does so before this share of the session's time is over. */
 const RENEWAL_SHARE = 0.75;

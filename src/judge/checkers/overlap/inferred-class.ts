@@ -1,6 +1,6 @@
 /** Classifies overlaps of locks whose grants the history does not show. The class follows from how long faults and pauses held the holders up. */
 import { longestOf } from '../../../history/fault-spans.ts';
-import { lastSightingOf } from '../../../history/held-key.ts';
+import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -27,10 +27,13 @@ export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): Ov
 };
 
 /** Whether the earlier lease had run out by itself: it was not seen to be renewed, and no fault of a server can have ended it. */
-const hasRunOut = (hold: Hold, later: Hold, { lock, faults, begin }: RunState): boolean => {
+const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
+  const { lock, faults, begin } = run;
   const { enterAt, enterLine } = hold;
   const end =
-    lastSightingOf(hold)?.expiry ?? (begin.unwatched ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY);
+    lastSightingOf(hold)?.expiry ??
+    leaseOf(hold, run)?.end ??
+    (begin.unwatched ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY);
   return end - ROUND_TRIP <= later.enterAt && !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0);
 };
 

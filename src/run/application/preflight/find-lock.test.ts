@@ -60,3 +60,9 @@ it('tells a term from a period', () => {
   const period = lockOf((talk, copy) => talk.create(copy, 'done').work(copy).wait(800).change({ what: 'expired', key: 'done' }));
   expect([leader?.lock.tenure, period?.lock.tenure]).toEqual(['term', 'period']);
 });
+
+it.each([[['c1-0']], [['c1-0', 'c1-1']]])("derives the keys of other copies from one copy's work on %s", (orders) => {
+  const talk = new Copies({ work: true });
+  for (const order of orders) job(talk, 'c1', `lock:${order}`, order);
+  expect(findLock(talk.run, { trustsNames: true })?.lock).toMatchObject({ pattern: 'lock:*', tenure: 'work' });
+});

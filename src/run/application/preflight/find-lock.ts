@@ -17,11 +17,13 @@ import { matchesPattern } from '../../../model/service.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { FIRST_COPY, SECOND_COPY } from '../../preflight/preflight-bed.ts';
-import { mayExclude, patternOf } from './lock-discovery.ts';
+import { mayExclude, patternOf } from './lock-forms.ts';
 
 /** The holds that had a key of one form, such as `order:*`. */
 interface Candidate {
   readonly sightings: readonly Sighting[];
+  /** The pattern by which all its keys are named after their work, if names count as evidence. */
+  readonly naming: string | undefined;
 }
 
 interface Sighting {
@@ -77,6 +79,13 @@ const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined 
 
 const isNamedAfterWork = ({ hold, entry }: Sighting): boolean => namingsIn([entry.key], { writer: '', key: hold.key }).length > 0;
 
+const namingOf = (sightings: readonly Sighting[]): string | undefined => {
+  const patterns = sightings.map(({ hold, entry }) =>
+    namingsIn([entry.key], { writer: hold.asker, key: hold.key }).map(({ prefix, suffix }) => `${prefix}*${suffix}`),
+  );
+  return patterns[0]?.find((pattern) => patterns.every((ofHold) => ofHold.includes(pattern)));
+};
+
 const keysOf = ({ sightings }: Candidate): Map<string, string> => new Map(sightings.map(({ hold, entry }) => [hold.key, entry.key]));
 
 /** A hold contradicts a key if it began alone and without it: under another copy's entry, or as the successor of a dead holder. */
@@ -93,7 +102,8 @@ const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunStat
     if (!isWatched || !before.some((other) => agreeing.has(other)) || owners.includes(undefined)) return [];
     return [{ contradicts: owners.length > 0 || before.at(-1)?.died !== undefined }];
   });
-  return agreeing.size >= Math.max(2, AGREEING_SHARE * (agreeing.size + others.length)) && !others.some(({ contradicts }) => contradicts);
+  const needed = Math.max(candidate.naming && held.length === 1 ? 1 : 2, AGREEING_SHARE * (agreeing.size + others.length));
+  return agreeing.size >= needed && !others.some(({ contradicts }) => contradicts);
 };
 
 /** Whether a rival asked for the key during the hold, and did not get it. */
@@ -152,7 +162,7 @@ const describe = (candidate: Candidate, run: RunState): SeenLock => {
   const [first = ''] = serverKeys;
   const row = lockNameOf(first);
   // The watch of PostgreSQL follows only the locks that it knows by name.
-  const pattern = serverKeys.length === 1 ? keys.size > 1 && first : !row && patternOf(serverKeys);
+  const pattern = candidate.naming ?? (serverKeys.length === 1 ? keys.size > 1 && first : !row && patternOf(serverKeys));
   const recurs = (work: string): boolean => run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
   const requests = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
   const isQueue =
@@ -174,11 +184,18 @@ const describe = (candidate: Candidate, run: RunState): SeenLock => {
   };
 };
 
-/** `pattern`: the keys that the user has named. */
-export const findLock = (run: RunState, pattern = '*'): SeenLock | undefined => {
+interface Search {
+  /** The keys that the user has named. */
+  readonly pattern?: string | undefined;
+  /** For a record of one copy: a key that is named after its work needs no second hold, and shows how other copies name theirs. */
+  readonly trustsNames?: boolean;
+}
+
+export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: Search = {}): SeenLock | undefined => {
   const seen = run.turns.held.flatMap((hold) => sightingsOf(hold, run)).filter(({ entry }) => matchesPattern(pattern, entry.key));
   const [best] = [...grouped(seen, formOf).values()]
-    .map((all): Candidate => ({ sightings: withOneKeyEach(all) ?? [] }))
+    .map((all) => withOneKeyEach(all) ?? [])
+    .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }))
     .filter((candidate) => isConfirmed(candidate, run))
     .filter(({ sightings }) => sightings.some((sighting) => isTakenAsLock(sighting) || isContested(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))

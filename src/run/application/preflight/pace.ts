@@ -5,6 +5,8 @@ import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 
+export type Pace = ReturnType<typeof paceOf>;
+
 /** The holds that began at or after `since`. */
 export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
   const [open, lengths, copiesOfKey] = [new Map<number, EventOf<'enter'>>(), [] as Nanos[], new Map<string, Set<string>>()];

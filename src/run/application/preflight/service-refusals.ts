@@ -3,7 +3,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
 import type { SeenCall } from '../work-address/call-route.ts';
-import type { LockKind } from './lock-discovery.ts';
+import type { LockKind } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
 export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
@@ -111,4 +111,20 @@ export const whichLock = (name: string, kinds: readonly LockKind[]): UsageError 
 export const needsWitness = (name: string, reason: string): UsageError =>
   new UsageError(`${name} ${reason}`, {
     hint: `${WORK_HINT} Or name its log messages for the start and the end of the work: --enter 'BEGIN {key}' --exit 'END {key}'.`,
+  });
+
+export const EVENTS_HINT =
+  'Write one line for each, such as {"who":"c1/job-7","type":"enter","key":"job-7"}, and one with "exit" before the release.';
+
+export const unreadableWorkLog = (name: string, line: string): UsageError =>
+  new UsageError(`${name} wrote a line to REDLOCK_CHAOS_EVENTS that cannot be read: ${line.slice(0, 200)}`, { hint: EVENTS_HINT });
+
+export const wrongName = (name: string, stated: string, copy: string): UsageError =>
+  new UsageError(`${name} calls itself ${stated} in REDLOCK_CHAOS_EVENTS, but its name is ${copy}`, {
+    hint: 'Begin `who` with the value of CONTENDER, as in c1/job-7.',
+  });
+
+export const needsClaims = (): UsageError =>
+  new UsageError('--permits and --read-write need to know how each holder entered, and its work does not show that', {
+    hint: 'Let it write its holds to REDLOCK_CHAOS_EVENTS, with `permits` or `shared`.',
   });

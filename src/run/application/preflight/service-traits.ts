@@ -16,7 +16,7 @@ import {
   mostAtOnce,
   timeHeld,
   usualHoldOf,
-} from './lock-discovery.ts';
+} from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often comes again. */

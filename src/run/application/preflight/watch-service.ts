@@ -11,10 +11,9 @@ import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { FIRST_COPY, type PreflightBed } from '../../preflight/preflight-bed.ts';
-import { type KeyUse, keyUsesIn, kindsOf, type LockKind, looksLikeLock } from './lock-discovery.ts';
-import { unreadableWorkLog } from './observe-job.ts';
+import { type KeyUse, keyUsesIn, kindsOf, type LockKind, looksLikeLock } from './request-holds.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
-import { noHoldSeen, type Observation, whichCall } from './service-refusals.ts';
+import { noHoldSeen, type Observation, unreadableWorkLog, whichCall } from './service-refusals.ts';
 import { chooseKind, hasSeenEnough } from './service-traits.ts';
 
 const LOOK_INTERVAL: Millis = 200;
@@ -41,6 +40,8 @@ export interface ServiceContext {
   readonly contract?: Contract | undefined;
   /** The words of its command, and the values of `--env`. */
   readonly texts: readonly string[];
+  /** An earlier start has written to the events file. */
+  readonly writesEvents: boolean;
   /** LOCK_TTL_MS of its copies. */
   readonly askedTtl: Millis;
   readonly say: (line: string) => void;
@@ -127,6 +128,7 @@ class Patience {
   isOver(lines: number, { uses, log }: Sighting): boolean {
     const { bed, options, contract } = this.#context;
     const { now } = bed;
+    if (this.#context.writesEvents) return millis(now - this.#began) > SERVICE_START_LIMIT;
     const reruns = bed.events.filter(({ type }) => type === 'rerun').length;
     if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
       const cpu = bed.contenders.cpu(FIRST_COPY);
@@ -157,13 +159,14 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   if (options.load !== undefined) await bed.rest(BEFORE_LOAD);
   const [began, linesBeforeLoad] = [bed.now, output.count];
   const loadedAt = options.load === undefined ? undefined : began;
+  const awaitsReport = namesWork(context) || context.writesEvents;
   const patience = new Patience(context);
   bed.contenders.go();
   // Reading all lines again must not take more than a share of the time.
   for (let wait = LOOK_INTERVAL; ; ) {
     const event = await bed.next('its first holds', ({ type }) => type === 'enter', wait);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    const blindness = namesWork(context) || options.enter || !can(on, 'redis') ? undefined : bed.events.find(isBlindness);
+    const blindness = awaitsReport || options.enter || !can(on, 'redis') ? undefined : bed.events.find(isBlindness);
     if (blindness && !event) throw new BlindTapError(blindnessInWords(blindness));
     if (event && isApi(context)) {
       await bed.rest(CALLS_WAIT);
@@ -183,7 +186,7 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
     // What the user has named is obeyed, whatever else shows a lock.
     const mayUseKind = kind !== undefined && (!options.enter || loggedHolds > 0);
     const hasEnough = mayUseKind ? isOver || hasSeenEnough(kind, began, bed.now) : loggedHolds > (isLast ? 0 : 1);
-    if (!namesWork(context) && (isLeader || hasEnough)) return sighting;
+    if (!awaitsReport && (isLeader || hasEnough)) return sighting;
     if (isOver) throw noHoldSeen(name, observationOf(context, sighting, output));
   }
 };

@@ -3,7 +3,7 @@ import { LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { castOf } from '../../../model/trial.ts';
 import { findByName } from '../../planning/find-by-name.ts';
 import { mistakesIn } from '../../planning/scenario-file/check-scenario.ts';
-import { profileOf } from '../profile.ts';
+import { huntProfileOf } from '../profile.ts';
 import { planStory } from '../story-runner.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { furtherTrials, singleFaults } from './plan-trials.ts';
@@ -29,7 +29,7 @@ const LEARNED: LearnedLock = {
 };
 
 const lockOf = (name: string) => findByName('lock', name, LOCKS);
-const singleFaultsOn = (name: string) => singleFaults(LEARNED, profileOf(lockOf(name), undefined));
+const singleFaultsOn = (name: string) => singleFaults(LEARNED, huntProfileOf(lockOf(name), undefined));
 
 describe('the trials of a sweep', () => {
   it('give a request only the errors that Redis can give it', () => {
@@ -50,7 +50,7 @@ describe('the trials of a sweep', () => {
 
   it('let a writer meet a reader, and another writer once it has lost its lock', () => {
     const lock = lockOf('read-write');
-    const profile = profileOf(lock, undefined);
+    const profile = huntProfileOf(lock, undefined);
     const learned = { ...LEARNED, renews: true, requests: [{ ...request('releasing', 'DEL', 'deleted'), victim: 'c2' }] };
     const late = singleFaults(learned, profile).filter(({ trial }) => trial.fault === 'late-request' && trial.lasts === 'lease');
     const { roles } = planStory(storyOfTrials(late, profile, true), { lock, topology: 'single' }, 'seed').story.workload;
@@ -61,14 +61,14 @@ describe('the trials of a sweep', () => {
   });
 
   it("give an application's request each fault as a holder and as a waiter, but no error that it cannot get", () => {
-    const profile = { ...profileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
+    const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
     const trials = singleFaults({ ...LEARNED, requests: [request('working', 'script 1')] }, profile);
     const rivalsAt = (fault: string) => trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);
     expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([[undefined, 'inside'], []]);
   });
 
   it("have names of their own, also for an application's bursts and for similar shapes", () => {
-    const profile = { ...profileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
+    const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
     const bursts = [1, 2].map((number) => ({ ...request('working', 'burst'), number, isBurst: true as const }));
     const trials = singleFaults({ ...LEARNED, requests: [...bursts, request('working', 'a_b'), request('working', 'a.b')] }, profile);
     expect(new Set(trials.flatMap(({ trial }) => trial.request ?? []))).toEqual(new Set([1, 2]));
@@ -84,7 +84,7 @@ describe('the trials of a sweep', () => {
     'have names of their own, and make valid files for %s',
     (name) => {
       const lock = lockOf(name);
-      const profile = profileOf(lock, undefined);
+      const profile = huntProfileOf(lock, undefined);
       const renewing = { ...LEARNED, renews: true };
       const trials = [...singleFaults(renewing, profile), ...furtherTrials(renewing, profile)];
       expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);

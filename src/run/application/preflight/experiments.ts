@@ -4,46 +4,34 @@
  * that, the same experiments show the lock.
  */
 
-import { type ApplicationTraits, longWorkOf, SHORTEST_LEASE, takeoverLimitOf, USUAL_WORK, WORK_LIMIT } from '../../../model/application.ts';
-import type { Contract } from '../../../model/contract.ts';
-import type { LockTraits } from '../../../model/custom-lock.ts';
+import { type ApplicationTraits, longWorkOf, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import type { Tenure } from '../../../model/found-lock.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { ROUND_TRIP } from '../../../model/tolerances.ts';
-import { LONGEST_LEASE } from '../../preflight/lease-experiments.ts';
-import { type PreflightBed, SECOND_COPY } from '../../preflight/preflight-bed.ts';
+import { SECOND_COPY } from '../../preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
+import { conclude, intervalOf, type LongWork, type Results } from './conclusions.ts';
 import { findLock, type SeenLock } from './find-lock.ts';
-import { backOffIn, paceOf } from './pace.ts';
-import { RowScout } from './row-scout.ts';
+import { backOffIn, type Pace, paceOf } from './pace.ts';
+import type { RowScout } from './row-scout.ts';
+import type { ServiceContext } from './watch-service.ts';
 
 type Enter = EventOf<'enter'>;
 
 /** The pace is taken from this many holds, or from those that come within the time. */
 const [CALM_HOLDS, CALM_TIME] = [5, 4_000];
-/** A takeover that is this much later than the next attempt shows a lease. */
-const LEASE_MARGIN: Millis = 500;
-/** Followers of a leader ask this seldom, or more often. */
-const FOLLOWER_INTERVAL: Millis = 2_000;
 
-export interface Experiment {
-  readonly bed: PreflightBed;
+export interface Experiment extends ServiceContext {
   readonly witness: ServiceWitness;
+  readonly scout: RowScout;
   readonly service: ServiceTraits;
-  readonly contract: Contract | undefined;
-  /** The keys of `--key`. */
-  readonly pattern: string | undefined;
   /** An earlier preflight has seen that the work is done only once. Both copies start together, and the first hold is yet to come. */
   readonly worksOnce: boolean;
-  /** LOCK_TTL_MS of its copies. */
-  readonly askedTtl: Millis;
-  readonly signal: AbortSignal;
 }
 
 /** The work is done, and does not come again on these servers. The experiments need new ones. */
@@ -55,11 +43,6 @@ export class WorkIsDone extends Error {
     this.service = service;
   }
 }
-
-export type Measured = Pick<LockTraits, 'ownTtl' | 'renews' | 'jobDuration'> & {
-  readonly application: ApplicationTraits;
-  readonly seen?: SeenLock | undefined;
-};
 
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
 const copyOf = ({ writer }: HistoryEvent): string => processOf(writer);
@@ -77,71 +60,38 @@ export class ApplicationExperiments {
   }
 
   /** @throws UsageError if no overlap could ever show; WorkIsDone */
-  async measure(): Promise<Measured> {
-    const { bed, service, contract, worksOnce } = this.#options;
-    const period = contract?.oncePer?.length;
-    const runsOnce = () => (worksOnce || bed.events.some(({ type }) => type === 'rerun')) && { runsOnce: true as const };
+  async run(): Promise<Results> {
+    const { events, history } = this.#options.bed;
+    const results = await this.#experiment();
+    return { ...results, hasRerun: events.some(({ type }) => type === 'rerun'), longestSleep: backOffIn(events, history.watch.run) };
+  }
+
+  async #experiment(): Promise<Results> {
+    const { bed, witness, service, contract, worksOnce, askedTtl } = this.#options;
     // The period says all that the stories need, and each experiment would take a whole one.
-    if (period !== undefined)
-      return {
-        ownTtl: null,
-        jobDuration: Math.max(1, service.log?.usualHold ?? USUAL_WORK),
-        application: { interval: period, ...runsOnce() },
-      };
-    using scout = new RowScout(bed, this.#options.witness);
+    if (contract?.oncePer) return { service, worksOnce, period: contract.oncePer.length };
     const isLeader = service.log?.leader !== undefined;
     const pace = worksOnce || isLeader ? undefined : await this.#watchPace();
     if (isLeader) await this.#start(SECOND_COPY);
     if (worksOnce) await bed.startCopy(SECOND_COPY);
-    const interval = pace?.interval ?? (isLeader ? FOLLOWER_INTERVAL : SHORTEST_LEASE);
-    const known = (more: Partial<ApplicationTraits>) => ({
-      interval,
-      ...runsOnce(),
-      ...(worksOnce && { worksOnce: true as const }),
-      ...(pace?.takesTurns && { takesTurns: true as const }),
-      ...more,
-    });
-    const jobDuration = service.callsWork || isLeader ? USUAL_WORK : Math.max(1, pace?.usualHold ?? service.log?.usualHold ?? 0);
+    const calm = { service, worksOnce, pace };
     // Two were inside without a fault. The runs will report that, and no experiment could tell more.
-    if (pace?.overlaps) {
-      const seen = await this.#findLock();
-      const lease = seen?.lease !== undefined && seen.lease <= LONGEST_LEASE ? seen.lease : undefined;
-      return { ownTtl: lease ?? null, jobDuration, seen, application: known(lease === undefined ? {} : { isLeaseSeen: true }) };
-    }
+    if (pace?.overlaps) return { ...calm, seen: await this.#findLock() };
 
-    const { victim, heir } = await this.#killHolder(interval, scout);
-    if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key, takeoverLimitOf(this.#options.askedTtl));
-    if (heir && worksOnce) this.#options.witness.keep(heir);
-    const seen = await this.#findLock();
-    if (!heir) return { ownTtl: null, renews: true, jobDuration, seen, application: known({ takeover: null }) };
-    const takeover = Math.ceil(millis(heir.at - victim.at));
-    const isLease = (time: Millis): boolean => time > Math.max(SHORTEST_LEASE, (isLeader ? 0 : interval) + LEASE_MARGIN);
-    // A queue hands a job out again long after its key has expired, and only that counts.
-    const expiredAt = seen?.lock.isQueue ? undefined : seen?.expiredAt;
-    const timed = isLease(takeover) && !seen?.endsWithConnection ? takeover : undefined;
-    const lease = expiredAt === undefined ? timed : seen?.lease;
-    const freedAt = seen?.endsWithConnection ? victim.at : (expiredAt ?? heir.at);
-    const measured = (more: Partial<ApplicationTraits> = {}) => {
-      const backOff = Math.max(backOffIn(bed.events, bed.history.watch.run), Math.ceil(millis(heir.at - freedAt)));
-      const pauses = backOff > interval + LEASE_MARGIN && { backOff };
-      return { jobDuration, seen, application: known({ takeover, ...pauses, ...(expiredAt && { isLeaseSeen: true }), ...more }) };
-    };
-    if (!service.callsWork) return { ownTtl: lease ?? null, ...(isLeader && { renews: true }), ...measured() };
+    const { victim, heir } = await this.#killHolder(intervalOf(calm));
+    if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key, takeoverLimitOf(askedTtl));
+    if (heir && worksOnce) witness.keep(heir);
+    const killed = { ...calm, kill: { victimAt: victim.at, heirAt: heir?.at }, seen: await this.#findLock() };
+    if (!heir || !service.callsWork) return killed;
 
-    const { lostAfter, alone = 0, hangsUpAfter, wasSilent } = await this.#keepHolder(victim, heir, { lease, ...measured().application });
-    if (hangsUpAfter !== undefined) return { ownTtl: lease ?? null, ...measured({ hangsUpAfter }) };
-    // A lock that lasts without any request has no lease. The takeover was late only because the rival slept.
-    if (lostAfter === undefined) return { ownTtl: (wasSilent && !expiredAt ? undefined : lease) ?? null, renews: true, ...measured() };
-    if (expiredAt !== undefined) return { ownTtl: lease ?? null, ...measured() };
-    // A rival that enters as soon as it has started shows no lease, unless the takeover did.
-    const hasLease = isLease(lease === undefined ? lostAfter - alone : lostAfter);
-    return { ownTtl: hasLease ? Math.min(lostAfter, lease ?? lostAfter) : null, ...measured() };
+    const { ownTtl, application } = conclude({ ...killed, longestSleep: backOffIn(bed.events, bed.history.watch.run) });
+    return { ...killed, longWork: await this.#keepHolder(victim, heir, { ...application, lease: ownTtl ?? undefined }) };
   }
 
   async #findLock(): Promise<SeenLock | undefined> {
-    const { bed, pattern } = this.#options;
+    const { bed, options } = this.#options;
     await bed.catchUp();
-    return findLock(bed.history.watch.run, pattern);
+    return findLock(bed.history.watch.run, { pattern: options.key });
   }
 
   async #next(what: string, matches: (event: Enter) => boolean, limit: Millis): Promise<Enter | undefined> {
@@ -157,7 +107,7 @@ export class ApplicationExperiments {
   }
 
   /** @throws WorkIsDone if the first copy does not work again */
-  async #watchPace(): Promise<ReturnType<typeof paceOf>> {
+  async #watchPace(): Promise<Pace> {
     const { bed } = this.#options;
     bed.mark();
     let reruns = 0;
@@ -187,8 +137,8 @@ export class ApplicationExperiments {
     return { ...enter, at: present ? bed.now : enter.at };
   }
 
-  async #killHolder(interval: Millis, scout: RowScout): Promise<{ readonly victim: Enter; readonly heir: Enter | undefined }> {
-    const { bed, askedTtl } = this.#options;
+  async #killHolder(interval: Millis): Promise<{ readonly victim: Enter; readonly heir: Enter | undefined }> {
+    const { bed, scout, askedTtl } = this.#options;
     const victim = await this.#holder();
     if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
     bed.mark();
@@ -204,11 +154,7 @@ export class ApplicationExperiments {
    * A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir, which
    * works `alone` until its rival has started.
    */
-  async #keepHolder(
-    victim: Enter,
-    heir: Enter,
-    known: ApplicationTraits & { lease: Millis | undefined },
-  ): Promise<{ lostAfter?: Millis; alone?: Millis; hangsUpAfter?: Millis; wasSilent?: boolean }> {
+  async #keepHolder(victim: Enter, heir: Enter, known: ApplicationTraits & { lease: Millis | undefined }): Promise<LongWork> {
     const { bed, worksOnce } = this.#options;
     await this.#start(copyOf(victim));
     if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
@@ -231,32 +177,3 @@ const nothingShared = (key: string, limit: Millis): UsageError =>
       hint: "Use a key that recurs, such as the job's name, and add --once-per if the job is due once in a period. If a queue hands out a lost job again later, shorten that timeout, or state it: --ttl 120000.",
     },
   );
-
-const TENURE_WORDS: Readonly<Record<Tenure, string>> = {
-  work: '',
-  period: ' It stays taken after the work.',
-  term: ' A copy keeps it from one piece of work to the next.',
-};
-
-export const measuredInWords = (measured: Measured, experiment: Experiment): string[] => [
-  ...(measured.seen ? [`Its lock is ${measured.seen.name}.${TENURE_WORDS[measured.seen.lock.tenure]}`] : []),
-  ...takeoverInWords(measured, experiment),
-];
-
-const takeoverInWords = ({ ownTtl, renews, application }: Measured, { service: { callsWork }, askedTtl }: Experiment): string[] => {
-  const { takeover, hangsUpAfter } = application;
-  if (takeover === undefined) return [];
-  if (takeover === null)
-    return [
-      `No copy took over within ${duration(takeoverLimitOf(askedTtl))} after a holder was killed. If its lease is longer, state it with --ttl.`,
-    ];
-  const longWork =
-    hangsUpAfter !== undefined
-      ? ` Its client gives up a call after ${duration(hangsUpAfter)}.`
-      : renews
-        ? ' A working holder keeps its lock.'
-        : !callsWork
-          ? ''
-          : ` A working holder loses its lock${ownTtl ? ` after ${duration(ownTtl)}` : ' too'}.`;
-  return [`Another copy takes over ${duration(takeover)} after a holder is killed.${longWork}`];
-};

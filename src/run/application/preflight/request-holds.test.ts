@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { TapLines } from '../witness/tap-lines.fixture.ts';
-import { isHandedOver, keyUsesIn, patternOf } from './lock-discovery.ts';
+import { patternOf } from './lock-forms.ts';
+import { isHandedOver, keyUsesIn } from './request-holds.ts';
 import { chooseKind, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
 
 const traitsOf = ({ events }: TapLines, key?: string) => {

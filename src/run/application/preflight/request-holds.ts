@@ -1,16 +1,15 @@
 /**
- * Finds a service's locks among all its keys on Redis. A lock is a key that a conditional request creates, and that a later request of the service
- * removes or tries to. A cache is written without a condition, a session is overwritten, and a rate limit is left to expire.
+ * Finds holds in the requests to Redis, for a service that shows them in no other way. A conditional request creates the key of a hold, and a
+ * later request removes it or tries to. A cache is written without a condition, a session is overwritten, and a rate limit is left to expire.
  */
+
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { countParts, matchesPattern, partsOf } from '../../../model/service.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
+import { mayExclude, patternOf } from './lock-forms.ts';
 
 type Request = EventOf<'request'>;
 
-const CONDITIONAL = /\bF?NX\b|SETNX/;
-/** These may have a condition. Queues keep their data with them too, but without a lease. */
-const COMPOUND = /^(?:script|function|EXEC)\b/;
 const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
 /** The requests of one release, or of one grant, follow each other within this time. */
 const ONE_OPERATION: Nanos = nanos(50);
@@ -71,8 +70,6 @@ const besideTheirRequests = (events: readonly HistoryEvent[], requests: Readonly
   return positioned.toSorted((one, other) => one.at - other.at).map(({ event }) => event);
 };
 
-const mayAcquire = ({ shape }: Request): boolean => CONDITIONAL.test(shape) || COMPOUND.test(shape);
-
 /**
  * All keys that were created and released in these lines. Of independent servers, the first to have a key counts.
  * @param pattern keys that count even if their request has no condition
@@ -96,7 +93,7 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
     const [use, request] = [open.get(event.key), requests.get(event.request ?? -1)];
     if (use && event.node !== use.created.node) continue;
     if (event.what === 'created' && request && (!use || use.hasExpired)) {
-      if (mayAcquire(request) || (pattern !== undefined && matchesPattern(pattern, event.key)))
+      if (mayExclude(request.shape, true) || (pattern !== undefined && matchesPattern(pattern, event.key)))
         open.set(event.key, { created: event, acquire: request, changes: [], requests: [], hasExpired: false });
     } else if (use && event.what === 'deleted' && request) finish(use, request);
     else if (use && event.what === 'expired') use.hasExpired = true;
@@ -105,28 +102,8 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
   return uses;
 };
 
-/** Whether a request of this shape may refuse to write a key that exists. */
-export const mayExclude = (shape: string, hasLease: boolean): boolean => CONDITIONAL.test(shape) || (COMPOUND.test(shape) && hasLease);
-
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
   mayExclude(shape, lease !== undefined) && !isOverwritten;
-
-/** `order:*` for `order:7` and `order:12`. Of a single key, only the last part with a digit is taken for an ID: `:1:order:*` for `:1:order:7`. */
-export const patternOf = (keys: readonly string[]): string => {
-  const all = [...new Set(keys)].map(partsOf);
-  const [first = []] = all;
-  const id = all.length === 1 ? first.findLastIndex((part) => /\d/.test(part)) : -1;
-  if (id >= 0) return first.with(id, '*').join('');
-  const fixedParts = (partAt: (parts: readonly string[], index: number) => string | undefined): number =>
-    [...first.keys()].find((index) => all.some((parts) => partAt(parts, index) !== partAt(first, index))) ?? first.length;
-  const before = fixedParts((parts, index) => parts[index]);
-  if (before === first.length) return all.every((parts) => parts.length === before) ? first.join('') : `${first.join('')}*`;
-  const after = Math.min(
-    fixedParts((parts, index) => parts.at(-1 - index)),
-    ...all.map((parts) => Math.max(0, parts.length - before - 1)),
-  );
-  return `${first.slice(0, before).join('')}*${first.slice(first.length - after).join('')}`;
-};
 
 /** The uses of one kind of lock. */
 export interface LockKind {

@@ -1,0 +1,139 @@
+/**
+ * The preflight of every program that takes locks for its own work:
+ * 1. One copy works until a witness shows its holds.
+ * 2. Where the servers can show its lock and its lease, they are read there. The program then gets the usual stories.
+ * 3. Otherwise experiments on two copies find them, and it gets the stories of an application.
+ *
+ * Work that is done only once needs a second test bed. A refusal keeps the output of the copies.
+ */
+
+import { type CustomLock, type LockTraits, PREFLIGHT_TTL, type Source } from '../../../model/custom-lock.ts';
+import { RedlockChaosError } from '../../../model/errors.ts';
+import { duration } from '../../../model/phrases.ts';
+import type { ServiceTraits } from '../../../model/service.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import { shortLockName } from '../../../report/text/lock-name.ts';
+import { sourceInWords } from '../../planning/custom-lock-definition.ts';
+import { checkBytesWereSent, checkLinksAreUsed } from '../../preflight/bypass-checks.ts';
+import { PreflightBed, type PreflightOptions } from '../../preflight/preflight-bed.ts';
+import type { ServersInUse } from '../../preflight/server-inspector.ts';
+import { serverNamesOf, sharesLinks } from '../../testbed/users-servers.ts';
+import type { ServiceWitness } from '../witness/witnesses.ts';
+import { type Choice, chooseWitness } from './choose-witness.ts';
+import { conclude, measuredInWords } from './conclusions.ts';
+import { ApplicationExperiments, type Experiment, WorkIsDone } from './experiments.ts';
+import { type LockFacts, readLock } from './read-lock.ts';
+import { RowScout } from './row-scout.ts';
+import { needsClaims } from './service-refusals.ts';
+import type { ServiceContext } from './watch-service.ts';
+
+type Program = Extract<Source, { readonly kind: 'program' }>;
+
+interface ObservedService {
+  readonly customLock: CustomLock;
+  readonly servers: ServersInUse;
+}
+
+/** What an earlier start of the program has shown. */
+interface Earlier {
+  readonly writesEvents?: boolean;
+  /** The witness of work that was done for good. */
+  readonly done?: ServiceTraits;
+}
+
+const NO_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } as const;
+
+const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
+  if (log) return log.leader ? 'its log shows its leader' : `its log shows holds of ${duration(log.usualHold ?? 0)}`;
+  return callsWork ? 'it calls the work address' : 'it writes the events file';
+};
+
+/** @throws WorkIsDone */
+const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
+  const { bed, name, contract, service, worksOnce, askedTtl, say } = experiment;
+  if (contract?.permits || contract?.readWrite) throw needsClaims();
+  if (!worksOnce) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
+  const results = await new ApplicationExperiments(experiment).run();
+  const { application, ...lease } = conclude(results);
+  for (const line of measuredInWords({ application, ...lease }, results, askedTtl)) say(line);
+  return {
+    word: bed.events.find((event) => event.type === 'enter')?.key ?? '',
+    askedTtl,
+    ...lease,
+    ...(results.seen && { foundLock: results.seen.lock }),
+    ...(contract && { contract }),
+    service: { ...service, application },
+  };
+};
+
+/** `firstWitness`: it has been open since the first copy started. */
+const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, { done }: Earlier): Promise<LockFacts> => {
+  const { bed, name, options, say } = context;
+  const choice: Choice = done ? { service: done, isReadable: false } : await chooseWitness(context);
+  if ('traits' in choice) return choice.traits;
+  const { service, isReadable } = choice;
+  using logWitness = service.log && !done ? await bed.openWitness(service, options) : undefined;
+  const witness = logWitness ?? firstWitness;
+  using scout = new RowScout(bed, witness);
+  const facts = isReadable && (await readLock(context, scout, logWitness ? bed.now : 0));
+  if (!facts) return await byExperiments({ ...context, service, witness, scout, worksOnce: done !== undefined });
+  if (!logWitness) return facts;
+  say(`${name} logs its holds of ${facts.word}, which take about ${facts.jobDuration} ms. Its log is the witness.`);
+  return { ...facts, service: { ...service, busiestKey: facts.word } };
+};
+
+const observe = async (program: Program, on: TopologyKind, options: PreflightOptions, earlier: Earlier): Promise<ObservedService> => {
+  const { service: serviceOptions = {}, command } = program;
+  const { done, writesEvents = false } = earlier;
+  const source = { ...program, service: serviceOptions };
+  const { contract, environment, say, signal, deployment, ttl: askedTtl = PREFLIGHT_TTL } = options;
+  const name = shortLockName(sourceInWords(source));
+  await using bed = await PreflightBed.open(options);
+  let witness: ServiceWitness | undefined;
+  try {
+    // The witness must be there before the first call.
+    await bed.prepare(source, on, { contenders: done ? 2 : 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [0, 0] }, async () => {
+      witness = await bed.openWitness(done ?? { hasOwnWork: true, callsWork: true }, serviceOptions);
+    });
+    if (!witness) throw new Error('the test bed has no witness');
+    const context = {
+      bed,
+      name,
+      on,
+      options: serviceOptions,
+      contract,
+      texts: [...command, ...Object.values(environment)],
+      writesEvents,
+      askedTtl,
+      say,
+      signal,
+    };
+    const found = { ...NO_ORDERS, ...(await findFacts(context, witness, earlier)) };
+    await checkLinksAreUsed(bed, name, say);
+    checkBytesWereSent(bed, name, options);
+    const { usersServers } = deployment;
+    const traits: LockTraits =
+      on === 'other'
+        ? { ...found, serverNames: serverNamesOf(usersServers), ...(sharesLinks(usersServers) && { sharesLinks: true }) }
+        : found;
+    return { customLock: { source: traits.service ? source : program, on, traits }, servers: await bed.servers.serversInUse(undefined) };
+  } catch (error) {
+    if (error instanceof RedlockChaosError && !signal.aborted) say(`The output of its copies is in ${bed.keepLogs()}.`);
+    throw error;
+  } finally {
+    witness?.[Symbol.dispose]();
+  }
+};
+
+/** @throws UsageError if the service shows no hold that can be judged, InfrastructureError if it does not run */
+export const preflightOfApplication = (
+  source: Program,
+  on: TopologyKind,
+  options: PreflightOptions,
+  earlier: Earlier = {},
+): Promise<ObservedService> =>
+  observe(source, on, options, earlier).catch((error: unknown) => {
+    if (!(error instanceof WorkIsDone)) throw error;
+    options.say('Its work is done only once, so its copies start together, and again when they end.');
+    return observe(source, on, options, { done: error.service });
+  });
