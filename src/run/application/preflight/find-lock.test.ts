@@ -66,3 +66,12 @@ it.each([[['c1-0']], [['c1-0', 'c1-1']]])("derives the keys of other copies from
   for (const order of orders) job(talk, 'c1', `lock:${order}`, order);
   expect(findLock(talk.run, { trustsNames: true })?.lock).toMatchObject({ pattern: 'lock:*', tenure: 'work' });
 });
+
+it('takes no signal for the lock, which a holder sets and a rival consumes at once', () => {
+  const signal = (talk: Copies, copy: string, round: number) => {
+    const hold = { op: round, key: `invoice-${round}` };
+    talk.create(copy, 'marker').line(`${copy}/1`, { type: 'enter', ...hold });
+    talk.remove(copy === 'c1' ? 'c2' : 'c1', 'marker').line(`${copy}/1`, { type: 'exit', ...hold });
+  };
+  expect(lockOf(signal)).toBeUndefined();
+});

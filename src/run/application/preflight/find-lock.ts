@@ -65,6 +65,12 @@ const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] =>
       : []),
   ].map((entry) => ({ hold, entry }));
 
+/** The end of a hold may be seen after its release, so its first half counts. A bug that ends a lock sooner shows as an overlap. */
+const lastsThroughWork = ({ hold, entry }: Sighting, { turns: { held } }: RunState): boolean =>
+  entry.ended?.what === 'expired' ||
+  entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY) ||
+  held.some((other) => other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to);
+
 /** A copy may hold several keys of one form at once. The key of some work is the one that all its holds had, and that is named after it or is newest. */
 const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined => {
   const chosen = [...grouped(sightings, ({ hold }) => hold.key).values()].map((ofWork) => {
@@ -92,10 +98,12 @@ const keysOf = ({ sightings }: Candidate): Map<string, string> => new Map(sighti
 const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunState): boolean => {
   const keys = keysOf(candidate);
   const agreeing = new Set(candidate.sightings.map(({ hold }) => hold));
+  // One key for different work must guard all work.
+  const [commonKey] = keys.size > 1 && new Set(keys.values()).size === 1 ? keys.values() : [];
   const others = held.flatMap((hold) => {
-    const key = keys.get(hold.key);
-    const before = held.filter((other) => other.key === hold.key && other.from < hold.from);
-    if (key === undefined || agreeing.has(hold) || before.some(({ to }) => to > hold.from)) return [];
+    const key = commonKey ?? keys.get(hold.key);
+    const before = held.filter((other) => (commonKey !== undefined || other.key === hold.key) && other.from < hold.from);
+    if (key === undefined || agreeing.has(hold) || before.some((other) => other.key === hold.key && other.to > hold.from)) return [];
     const owners = entries.ofKey(key, hold.from).map(({ owner }) => owner);
     // The watch may have begun late, or anew.
     const isWatched = candidate.sightings.some(({ entry }) => entries.watchedSince(entry.node, hold.from) < hold.from);
@@ -122,6 +130,13 @@ const firstExpiryOf = ({ created, updates }: Entry): Change | undefined =>
 const isTakenAsLock = ({ entry }: Sighting): boolean =>
   entry.created.ephemeral === true || mayExclude(entry.created.exchange?.shape ?? '', firstExpiryOf(entry) !== undefined);
 
+/** A lock may also check and write in two requests. Rivals then read a plain key, which has a lease or is removed. They share lists and sets anyway. */
+const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
+  const { created, ended } = sighting.entry;
+  const hasEnd = firstExpiryOf(sighting.entry) !== undefined || ended?.what === 'deleted';
+  return isTakenAsLock(sighting) || (created.entry === undefined && !created.adds && hasEnd && isContested(sighting, run));
+};
+
 const tenureOf = ({ sightings }: Candidate): Tenure => {
   const finished = sightings.filter(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended);
   if (finished.length === 0 || new Set(sightings.map(({ entry }) => entry)).size < AGREEING_SHARE * sightings.length) return 'term';
@@ -146,8 +161,8 @@ const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
 const signsOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
-    Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(sightings.some(isTakenAsLock)),
+    Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(tenureOf(candidate) === 'work'),
     Number(sightings.every(isNamedAfterWork)),
     median(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
@@ -192,12 +207,14 @@ interface Search {
 }
 
 export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: Search = {}): SeenLock | undefined => {
-  const seen = run.turns.held.flatMap((hold) => sightingsOf(hold, run)).filter(({ entry }) => matchesPattern(pattern, entry.key));
+  const seen = run.turns.held
+    .flatMap((hold) => sightingsOf(hold, run))
+    .filter((one) => matchesPattern(pattern, one.entry.key) && lastsThroughWork(one, run));
   const [best] = [...grouped(seen, formOf).values()]
     .map((all) => withOneKeyEach(all) ?? [])
     .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }))
     .filter((candidate) => isConfirmed(candidate, run))
-    .filter(({ sightings }) => sightings.some((sighting) => isTakenAsLock(sighting) || isContested(sighting, run)))
+    .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
     .toSorted((one, other) => other.signs.map((sign, index) => sign - (one.signs[index] ?? 0)).find(Boolean) ?? 0);
   return best && describe(best.candidate, run);
