@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
-import { type Body, type HistoryEvent, MILESTONES } from '../model/event.ts';
+import { type Body, type HistoryEvent, MILESTONES, SIGNS_OF_WORK } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { QUESTION_IDS } from '../model/question.ts';
@@ -143,7 +143,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   inside: fields({ op: count, key: text }),
   kept: fields({ op: count, key: text }),
   'late-report': fields({ key: text, said: oneOf('lost', 'renewed') }),
-  rerun: () => true,
+  rerun: fields({ code: optional(count) }),
+  standstill: fields({ from: number, sign: oneOf(...SIGNS_OF_WORK), printed: optional(fields({ line: text, times: count })) }),
   cancel: fields({ f: oneOf('acquire', 'release'), key: text }),
   gate: fields({ gate: oneOf('acquire', 'exit'), state: oneOf('waiting', 'passed'), early: optional(isTrue) }),
   gap: fields({ from: number, to: number, cpu: number, program: optional(isTrue) }),

@@ -92,6 +92,6 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
 
 /** A finding without the values that only the judge needs. */
 const published = (
-  { overlap, loss, cause, lasts, ...finding }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
+  { overlap, loss, cause, lasts, hasWorkLeft, ...finding }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
   { start }: Narrator,
 ): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: start } } : finding);

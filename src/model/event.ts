@@ -247,6 +247,25 @@ export interface Kept {
 /** The command of an application has ended, and its contender starts it again. */
 export interface Rerun {
   readonly type: 'rerun';
+  /** Its exit code. Absent after a signal, and in older histories. */
+  readonly code?: number;
+}
+
+/**
+ * What shows that an application has work left.
+ * - `locked`: its copies keep asking for a lock that is taken, although nobody works.
+ * - `failing`: its command fails at every start.
+ * - `unstarted`: it has done nothing on new servers, where it worked before.
+ */
+export const SIGNS_OF_WORK = ['locked', 'failing', 'unstarted'] as const;
+
+/** An application has work left and has stopped, without any fault. */
+export interface Standstill {
+  readonly type: 'standstill';
+  readonly from: Nanos;
+  readonly sign: (typeof SIGNS_OF_WORK)[number];
+  /** The line that its copies printed most often. */
+  readonly printed?: { readonly line: string; readonly times: number };
 }
 
 /** A program has reported a loss or a renewal after its release had returned, and before its next attempt. */
@@ -424,6 +443,7 @@ export type Body =
   | Inside
   | Kept
   | Rerun
+  | Standstill
   | LateReport
   | Cancel
   | GateLine

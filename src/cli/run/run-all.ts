@@ -1,10 +1,12 @@
 /** `redlock-chaos run`, step by step: chooses the runs, prepares and makes them, and reports. */
+
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, RedlockChaosError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
+import { StoppedWorkError } from '../../run/application/preflight/stopped-preflight.ts';
 import { waitsForLongLease } from '../../run/planning/lease-time.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
@@ -49,8 +51,12 @@ export const runAll = async (
     // If other runs were made, their results are reported first.
     if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
   } catch (error) {
-    await output.failed(record.runs, error);
-    throw error;
+    if (!(error instanceof StoppedWorkError)) {
+      await output.failed(record.runs, error);
+      throw error;
+    }
+    record.add(error.result, 0);
+    await output.ran(error.result, { isOnlyCell: true });
   } finally {
     if (options.isRemembered) writeLastCommand(command, flags, { seed: record.seed, ...record.runs, say });
   }

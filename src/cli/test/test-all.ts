@@ -1,7 +1,9 @@
 /** `redlock-chaos test`, step by step: one preflight, then the scenarios and the sweep side by side, and one report. */
+
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
+import { StoppedWorkError } from '../../run/application/preflight/stopped-preflight.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { waitsForLongLease } from '../../run/planning/lease-time.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
@@ -42,7 +44,8 @@ export const testAll = async (
     await makeTestRuns(prepared, { lock, jobs, retries, record, signal: deadline.signal }, context);
   } catch (error) {
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
-    if (!isOutOfTime) {
+    if (error instanceof StoppedWorkError) record.endWithPreflight(error.result);
+    else if (!isOutOfTime) {
       await output.failed(record.conclude(false), error);
       throw error;
     }

@@ -72,6 +72,12 @@ export class TestRecord {
     this.#earlyEnd.abort(new Error('the test ended early, since the lock fails without a fault'));
   }
 
+  /** The preflight has shown a failure, so no run follows. */
+  endWithPreflight(result: RunResult): void {
+    this.#context.record.add(result, 0);
+    this.#endingRun = result;
+  }
+
   /** A find becomes a run like the others, under the question that its fault asks. */
   addFind({ story, result, isShrunk, isCutShort }: Find): void {
     if (isCutShort && isSpoiled(result)) {

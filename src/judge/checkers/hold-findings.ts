@@ -36,7 +36,11 @@ export interface LossFinding extends Finding {
 /** A stall that lasted until the test gave up. */
 export interface StallFinding extends Finding {
   readonly lasts?: boolean;
+  /** An application has stopped with work left, before any fault. Its story could not begin, and what that expects does not matter. */
+  readonly hasWorkLeft?: true;
 }
+
+export const isStoppedWork = ({ hasWorkLeft }: StallFinding): boolean => hasWorkLeft === true;
 
 export const isLasting = ({ lasts }: StallFinding): boolean => lasts === true;
 

@@ -1,9 +1,11 @@
 /** Derives a run's verdict from its checks, and its exit code from the expectation. */
+
 import type { Damage } from '../../history/damage.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { Expectation, Violation } from '../../model/expectation.ts';
 import { CHECKS, type FailureConsequence } from '../../model/failures.ts';
 import { type CheckResult, type Finding, figureIn, type Verdict } from '../../model/verdict.ts';
+import { isStoppedWork } from '../checkers/hold-findings.ts';
 import { expectationInWords, violationInWords } from './expectation-in-words.ts';
 import { covers, isExpected, requiresViolation } from './expected.ts';
 
@@ -90,11 +92,12 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     .flatMap(violationsOf)
     .filter((finding) => !isOfDoubtfulOverlap(finding, overlaps));
   const outages = failedChecksDeciding('availability').flatMap(violationsOf);
-  const mayBeUnavailable = allowsOutages(expectation, outages);
+  const hasStopped = outages.some(isStoppedWork);
+  const mayBeUnavailable = hasStopped ? expectation.kind === 'any' : allowsOutages(expectation, outages);
   // If a violation is required, a stall does not excuse a missed step.
   const stalls = requiresViolation(expectation) ? [] : outages.filter(({ check }) => check === 'liveness');
   const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
-  const failsByStall = hasWorked && stalls.length > 0 && !mayBeUnavailable;
+  const failsByStall = (hasStopped || (hasWorked && stalls.length > 0)) && !mayBeUnavailable;
   // The servers' record proves a breach, so a story that is to show one needs no coverage.
   const breaches = violations.filter(({ breach }) => breach);
   const showsItsBreach = expectation.kind === 'violations' && expectation.required.length > 0 && requiredMet(breaches, expectation);

@@ -80,7 +80,7 @@ const runContender = async (assignment: Assignment): Promise<void> => {
     return tell({ type: 'done', count });
   };
   if (assignment.customLock?.source.kind === 'program' && assignment.customLock.source.service) {
-    const rerun = (): void => void run.record({ type: 'rerun' });
+    const rerun = (code: number | undefined): void => void run.record({ type: 'rerun', ...(code !== undefined && { code }) });
     await runService(assignment, assignment.customLock, { gates, ready, rerun, started: run.started, stop: run.stop.signal });
     return done();
   }

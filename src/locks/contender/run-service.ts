@@ -20,7 +20,7 @@ interface ServiceContext {
   /** Reports that the run may begin. */
   readonly ready: () => void;
   /** Reports that the command has ended, and is started again. */
-  readonly rerun: () => void;
+  readonly rerun: (code: number | undefined) => void;
   /** Resolves when it begins. */
   readonly started: Promise<void>;
   readonly stop: AbortSignal;
@@ -98,7 +98,7 @@ export const runService = async (assignment: Assignment, customLock: CustomLockA
       await runCommand(assignment, customLock, { ...context, ready });
     } catch (error) {
       if (!(error instanceof EndedError && isRunAgain(error, isFirstEnd, assignment, customLock))) throw error;
-      rerun();
+      rerun(error.code);
       await pause(RERUN_PAUSE, stop).catch(() => {});
     }
 };

@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
+import { BlindTapError, BypassError, CrashError, TooLateError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
@@ -18,6 +18,7 @@ import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { openServiceRun } from '../application/stage/service-run.ts';
+import type { ServiceRun, Stage } from '../application/stage/stage.ts';
 import { clusterRequirements } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { contenderEnvironment, type Deployment, withUsersServers } from '../testbed/deployment.ts';
@@ -30,7 +31,7 @@ import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
-import { runStory } from './run-story.ts';
+import { runStory, type StoryContext } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
 import { tappedKeysOf } from './tapped-keys.ts';
 import { watchWallClock } from './wall-clock.ts';
@@ -149,8 +150,6 @@ export class Conductor implements Disposable {
     };
     using service = await openServiceRun(plan.lock.customLock, serviceOptions);
     await bed.assign(this.#taskOn(cluster));
-    const stage = await service?.stage();
-    this.#options.onStarted();
     const [key = this.#lockName] = this.#keys;
     const observationsWritten = (): Promise<void> => observer.observationsWritten();
     const storyContext = {
@@ -159,7 +158,6 @@ export class Conductor implements Disposable {
       cluster,
       contenders,
       tap: bed.tap,
-      stage,
       history: this.#history,
       clock,
       seed,
@@ -169,7 +167,7 @@ export class Conductor implements Disposable {
       onBypass: (error: BypassError) => this.#failure.abort(error),
     };
     // A bypass ends the command, whatever else went wrong in the story.
-    const start = await runStory(storyContext).finally(() => {
+    const start = await this.#play(storyContext, service).finally(() => {
       const { reason } = this.#failure.signal;
       if (reason instanceof BypassError) throw reason;
     });
@@ -188,6 +186,22 @@ export class Conductor implements Disposable {
     this.#phase('workload', failed === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
     if (failed !== undefined) throw new CrashError(`contender ${failed}`, contenders.lastLines);
+  }
+
+  /** An application that stops without a fault may never get ready for its story. @returns when the contenders began */
+  async #play(context: Omit<StoryContext, 'stage'>, service: ServiceRun | undefined): Promise<Nanos> {
+    const assignedAt = context.clock.now();
+    let stage: Stage | undefined;
+    try {
+      stage = await service?.stage();
+    } catch (error) {
+      if (error instanceof TooLateError && (await service?.noteStandstill?.())) return assignedAt;
+      throw error;
+    }
+    this.#options.onStarted();
+    const start = await runStory({ ...context, stage });
+    await service?.noteStandstill?.();
+    return start;
   }
 
   /** When each step was triggered, injected, proved and healed. */

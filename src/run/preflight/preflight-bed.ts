@@ -139,9 +139,8 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /** Copies the output of the copies to a folder that outlives the preflight. @returns that folder */
-  keepLogs(): string {
+  keepLogs(kept = join(RUNS, 'preflight')): string {
     this.#hasKeptLogs = true;
-    const kept = join(RUNS, 'preflight');
     rmSync(kept, { recursive: true, force: true });
     cpSync(this.#folder, kept, { recursive: true, filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path) });
     return kept;
@@ -254,6 +253,10 @@ export class PreflightBed implements AsyncDisposable {
   async startCopy(copy: string): Promise<void> {
     await this.contenders.gate(copy, 'acquire', 'open');
     if (!this.contenders.alive.includes(copy)) void this.contenders.restart(copy);
+  }
+
+  get origin(): Origin {
+    return this.#origin;
   }
 
   get history(): LiveHistory {

@@ -16,6 +16,7 @@ import { GrantTimes } from './grant-times.ts';
 import { LostPermits } from './lost-permits.ts';
 import { SilentServers } from './silent-servers.ts';
 import { HANGING_LEASES, Stalls } from './stalls.ts';
+import { stoppedWork } from './stopped-work.ts';
 
 /** For how long holders had a running lease between `from` and `to`, from their grants on. Nobody else could be granted the lock then. */
 const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
@@ -59,6 +60,9 @@ export class Liveness implements Checker {
       },
       death: (event) => {
         this.#deaths.push(event);
+      },
+      standstill: (event, line) => {
+        this.#missedRecovery = stoppedWork(event, line);
       },
       milestone: (event, line) => {
         if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;

@@ -44,6 +44,16 @@ export class WorkIsDone extends Error {
   }
 }
 
+/** No copy has entered for a long time, without any fault. `results`: what was known by then. */
+export class NoMoreWork extends Error {
+  readonly results: Results;
+
+  constructor(results: Results) {
+    super('no copy enters any more');
+    this.results = results;
+  }
+}
+
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
 const copyOf = ({ writer }: HistoryEvent): string => processOf(writer);
 
@@ -59,11 +69,11 @@ export class ApplicationExperiments {
     bed.history.watch.onEvent((event) => this.#readiness.see(event));
   }
 
-  /** @throws UsageError if no overlap could ever show; WorkIsDone */
+  /** @throws UsageError if no overlap could ever show; WorkIsDone; NoMoreWork */
   async run(): Promise<Results> {
     const { events, history } = this.#options.bed;
     const results = await this.#experiment();
-    return { ...results, hasRerun: events.some(({ type }) => type === 'rerun'), longestSleep: backOffIn(events, history.watch.run) };
+    return { ...results, hasRerun: this.#hasRerun, longestSleep: backOffIn(events, history.watch.run) };
   }
 
   async #experiment(): Promise<Results> {
@@ -78,7 +88,9 @@ export class ApplicationExperiments {
     // Two were inside without a fault. The runs will report that, and no experiment could tell more.
     if (pace?.overlaps) return { ...calm, seen: await this.#findLock() };
 
-    const { victim, heir } = await this.#killHolder(intervalOf(calm));
+    const victim = await this.#holder();
+    if (!victim) throw new NoMoreWork({ ...calm, hasRerun: this.#hasRerun, seen: await this.#findLock() });
+    const heir = await this.#kill(victim, intervalOf(calm));
     if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key, takeoverLimitOf(askedTtl));
     if (heir && worksOnce) witness.keep(heir);
     const killed = { ...calm, kill: { victimAt: victim.at, heirAt: heir?.at }, seen: await this.#findLock() };
@@ -86,6 +98,10 @@ export class ApplicationExperiments {
 
     const { ownTtl, application } = conclude({ ...killed, longestSleep: backOffIn(bed.events, bed.history.watch.run) });
     return { ...killed, longWork: await this.#keepHolder(victim, heir, { ...application, lease: ownTtl ?? undefined }) };
+  }
+
+  get #hasRerun(): boolean {
+    return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
 
   async #findLock(): Promise<SeenLock | undefined> {
@@ -125,41 +141,39 @@ export class ApplicationExperiments {
   }
 
   /** The `enter` of a leader's present term, or that of the next hold. A call to the work address is then kept open. */
-  async #holder(): Promise<Enter> {
+  async #holder(): Promise<Enter | undefined> {
     const { bed, witness, service, worksOnce } = this.#options;
     const isOpen = ({ op }: Enter): boolean => bed.history.workLog.inside.has(op);
     const present = service.log?.leader ? bed.events.filter(isEnter).findLast(isOpen) : undefined;
     bed.mark();
     if (worksOnce) bed.contenders.go();
     const enter = present ?? (await this.#next('a holder', isOpen, SERVICE_START_LIMIT));
-    if (!enter) throw new UsageError(`its work has stopped: no copy entered for ${duration(SERVICE_START_LIMIT)}, without any fault`);
+    if (!enter) return undefined;
     witness.keep(enter);
     return { ...enter, at: present ? bed.now : enter.at };
   }
 
-  async #killHolder(interval: Millis): Promise<{ readonly victim: Enter; readonly heir: Enter | undefined }> {
+  /** @returns the `enter` of the copy that takes over */
+  async #kill(victim: Enter, interval: Millis): Promise<Enter | undefined> {
     const { bed, scout, askedTtl } = this.#options;
-    const victim = await this.#holder();
     if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean => enter.key === victim.key && copyOf(enter) !== copyOf(victim);
-    return {
-      victim,
-      heir: await this.#next('another copy to take over from a killed holder', isHeir, takeoverLimitOf(askedTtl) + interval),
-    };
+    return this.#next('another copy to take over from a killed holder', isHeir, takeoverLimitOf(askedTtl) + interval);
   }
 
   /**
    * A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir, which
    * works `alone` until its rival has started.
    */
-  async #keepHolder(victim: Enter, heir: Enter, known: ApplicationTraits & { lease: Millis | undefined }): Promise<LongWork> {
+  async #keepHolder(victim: Enter, heir: Enter, known: ApplicationTraits & { lease: Millis | undefined }): Promise<LongWork | undefined> {
     const { bed, worksOnce } = this.#options;
     await this.#start(copyOf(victim));
     if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
     const alone = worksOnce ? millis(bed.now - heir.at) : 0;
     const holder = worksOnce ? heir : await this.#holder();
+    if (!holder) return undefined;
     const ends = (event: HistoryEvent): boolean =>
       isEnter(event) ? event.key === holder.key && event.op > holder.op : event.type === 'exit' && event.op === holder.op;
     const end = await bed.next('the lock of a working holder to end, unless it is renewed', ends, longWorkOf(known));

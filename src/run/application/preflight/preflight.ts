@@ -7,7 +7,7 @@
  * Work that is done only once needs a second test bed. A refusal keeps the output of the copies.
  */
 
-import { type CustomLock, type LockTraits, PREFLIGHT_TTL, type Source } from '../../../model/custom-lock.ts';
+import { type CustomLock, PREFLIGHT_TTL, type Source } from '../../../model/custom-lock.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
@@ -20,11 +20,12 @@ import type { ServersInUse } from '../../preflight/server-inspector.ts';
 import { serverNamesOf, sharesLinks } from '../../testbed/users-servers.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { type Choice, chooseWitness } from './choose-witness.ts';
-import { conclude, measuredInWords } from './conclusions.ts';
-import { ApplicationExperiments, type Experiment, WorkIsDone } from './experiments.ts';
+import { conclude, measuredInWords, type Results } from './conclusions.ts';
+import { ApplicationExperiments, type Experiment, NoMoreWork, WorkIsDone } from './experiments.ts';
 import { type LockFacts, readLock } from './read-lock.ts';
 import { RowScout } from './row-scout.ts';
-import { needsClaims } from './service-refusals.ts';
+import { needsClaims, noWorkLeft } from './service-refusals.ts';
+import { judgeStoppedWork, StoppedWorkError } from './stopped-preflight.ts';
 import type { ServiceContext } from './watch-service.ts';
 
 type Program = Extract<Source, { readonly kind: 'program' }>;
@@ -48,22 +49,26 @@ const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
   return callsWork ? 'it calls the work address' : 'it writes the events file';
 };
 
-/** @throws WorkIsDone */
-const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
-  const { bed, name, contract, service, worksOnce, askedTtl, say } = experiment;
-  if (contract?.permits || contract?.readWrite) throw needsClaims();
-  if (!worksOnce) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
-  const results = await new ApplicationExperiments(experiment).run();
+const factsOf = (results: Results, { bed, askedTtl, contract }: ServiceContext): LockFacts => {
   const { application, ...lease } = conclude(results);
-  for (const line of measuredInWords({ application, ...lease }, results, askedTtl)) say(line);
   return {
     word: bed.events.find((event) => event.type === 'enter')?.key ?? '',
     askedTtl,
     ...lease,
     ...(results.seen && { foundLock: results.seen.lock }),
     ...(contract && { contract }),
-    service: { ...service, application },
+    service: { ...results.service, application },
   };
+};
+
+/** @throws WorkIsDone, NoMoreWork */
+const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
+  const { name, contract, service, worksOnce, askedTtl, say } = experiment;
+  if (contract?.permits || contract?.readWrite) throw needsClaims();
+  if (!worksOnce) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
+  const results = await new ApplicationExperiments(experiment).run();
+  for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
+  return factsOf(results, experiment);
 };
 
 /** `firstWitness`: it has been open since the first copy started. */
@@ -89,6 +94,16 @@ const observe = async (program: Program, on: TopologyKind, options: PreflightOpt
   const { contract, environment, say, signal, deployment, ttl: askedTtl = PREFLIGHT_TTL } = options;
   const name = shortLockName(sourceInWords(source));
   await using bed = await PreflightBed.open(options);
+  const { usersServers } = deployment;
+  const links = on === 'other' && {
+    serverNames: serverNamesOf(usersServers),
+    ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
+  };
+  const lockWith = (facts: LockFacts): CustomLock => ({
+    source: facts.service ? source : program,
+    on,
+    traits: { ...NO_ORDERS, ...facts, ...links },
+  });
   let witness: ServiceWitness | undefined;
   try {
     // The witness must be there before the first call.
@@ -108,24 +123,24 @@ const observe = async (program: Program, on: TopologyKind, options: PreflightOpt
       say,
       signal,
     };
-    const found = { ...NO_ORDERS, ...(await findFacts(context, witness, earlier)) };
+    const facts = await findFacts(context, witness, earlier).catch(async (error: unknown) => {
+      if (!(error instanceof NoMoreWork)) throw error;
+      const result = await judgeStoppedWork(bed, lockWith(factsOf(error.results, context)), options);
+      throw result ? new StoppedWorkError(result) : noWorkLeft(name);
+    });
     await checkLinksAreUsed(bed, name, say);
     checkBytesWereSent(bed, name, options);
-    const { usersServers } = deployment;
-    const traits: LockTraits =
-      on === 'other'
-        ? { ...found, serverNames: serverNamesOf(usersServers), ...(sharesLinks(usersServers) && { sharesLinks: true }) }
-        : found;
-    return { customLock: { source: traits.service ? source : program, on, traits }, servers: await bed.servers.serversInUse(undefined) };
+    return { customLock: lockWith(facts), servers: await bed.servers.serversInUse(undefined) };
   } catch (error) {
-    if (error instanceof RedlockChaosError && !signal.aborted) say(`The output of its copies is in ${bed.keepLogs()}.`);
+    if (error instanceof RedlockChaosError && !(error instanceof StoppedWorkError) && !signal.aborted)
+      say(`The output of its copies is in ${bed.keepLogs()}.`);
     throw error;
   } finally {
     witness?.[Symbol.dispose]();
   }
 };
 
-/** @throws UsageError if the service shows no hold that can be judged, InfrastructureError if it does not run */
+/** @throws UsageError if the service shows no hold that can be judged, InfrastructureError if it does not run, StoppedWorkError */
 export const preflightOfApplication = (
   source: Program,
   on: TopologyKind,

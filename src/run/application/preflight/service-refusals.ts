@@ -128,3 +128,8 @@ export const needsClaims = (): UsageError =>
   new UsageError('--permits and --read-write need to know how each holder entered, and its work does not show that', {
     hint: 'Let it write its holds to REDLOCK_CHAOS_EVENTS, with `permits` or `shared`.',
   });
+
+export const noWorkLeft = (name: string): UsageError =>
+  new UsageError(`${name} ran out of work before the test could begin`, {
+    hint: 'Give it work that recurs: keep its queue filled, or add a --load.',
+  });

@@ -1,13 +1,21 @@
 /** What the nemesis gets for a run of an application: copies that are ready, and a way to keep a holder inside. */
+
 import { startsWithStory } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import { unlessLate } from '../../nemesis/unless-late.ts';
 import type { Contenders } from '../../testbed/contenders.ts';
 import type { LiveHistory } from '../../testbed/live-history.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
+import { commonestLine, linesPrintedBy } from './commonest-line.ts';
 import { BACKLOG, Readiness } from './readiness.ts';
 import type { ServiceRun } from './stage.ts';
+import { WorkProgress } from './work-progress.ts';
+
+/** Work that is overdue by the first time is waited for, and has stopped after the second. */
+const OVERDUE = { suspect: 20_000, certain: 90_000 } as const satisfies Record<string, Millis>;
 
 interface StageOptions {
   readonly service: ServiceTraits;
@@ -18,6 +26,8 @@ interface StageOptions {
   readonly history: LiveHistory;
   readonly witness: ServiceWitness;
   readonly contenders: Contenders;
+  /** The folder of the copies' output. */
+  readonly logs: string;
   readonly signal: AbortSignal;
 }
 
@@ -29,12 +39,21 @@ export const applicationStage = ({
   history: { watch, clock, writer },
   witness,
   contenders,
+  logs,
   signal,
 }: StageOptions): ServiceRun => {
   const { application, log, hasOwnWork } = service;
   const detainer = new ApplicationDetention(witness, log?.leader !== undefined);
   const readiness = new Readiness({ contenders, clock, isUnannounced: witness.isUnannounced });
+  const { infra, foundLock } = watch.run.begin;
+  const progress = new WorkProgress(watch.run, {
+    copies,
+    worksOnce: application?.worksOnce === true,
+    hasNewServers: infra !== 'external',
+    foundLock,
+  });
   watch.onEvent((event) => {
+    progress.see(event);
     detainer.follow(event);
     readiness.see(event);
   });
@@ -47,6 +66,18 @@ export const applicationStage = ({
         writer.append({ type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' }, clock.now());
       }
       return { key: '', contenders, watch, detainer, go: async () => {} };
+    },
+    async noteStandstill() {
+      const { from = clock.now() } = progress.standstillAt(clock.now()) ?? {};
+      const overdue = millis(clock.now() - from) - 2 * (application?.interval ?? 0);
+      if (overdue < OVERDUE.suspect) return false;
+      watch.mark();
+      const nextHold = watch.next(({ type }) => type === 'enter', Math.max(1, OVERDUE.certain - overdue), signal);
+      const standstill = !(await unlessLate(nextHold, undefined, signal)) && progress.standstillAt(clock.now());
+      if (!standstill) return false;
+      const printed = commonestLine(linesPrintedBy(copies, logs));
+      writer.append({ ...standstill, ...(printed && { printed }) }, clock.now());
+      return true;
     },
     [Symbol.dispose]() {
       void detainer.releaseAll();

@@ -4,7 +4,7 @@
  * that are known to take turns get a while longer to prove it by their work.
  */
 import { pause, until } from '../../../model/deadline.ts';
-import { CrashError, InfrastructureError } from '../../../model/errors.ts';
+import { CrashError, TooLateError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration, list } from '../../../model/phrases.ts';
@@ -65,7 +65,7 @@ export class Readiness {
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter((copy, index) => !this.#working.has(copy) && !(mayBeReady && this.#hasStarted(copy, before[index] ?? 0)));
       if (starting.length > 0 && millis(clock.now() - began) > limit)
-        throw new InfrastructureError(`${list(starting)} did not begin to work within ${duration(limit)}`, {
+        throw new TooLateError(`${list(starting)} did not begin to work within ${duration(limit)}`, {
           hint: `See the output in ${starting[0]}.out among the logs.`,
         });
     }

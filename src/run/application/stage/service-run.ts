@@ -38,7 +38,7 @@ export const openServiceRun = async (
   const witness = await openWitness({ service, options, history, copies: begin.contenders, addresses, logs, quorum: grantsNeeded(begin) });
   const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
   const isPeriodic = begin.contract?.oncePer !== undefined;
-  if (service.application) return applicationStage({ service, copies, isPeriodic, history, witness, contenders, signal });
+  if (service.application) return applicationStage({ service, copies, isPeriodic, history, witness, contenders, logs, signal });
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
   const steering =
     steeringOf(customLock.traits) === 'gates'

@@ -16,4 +16,6 @@ export interface Stage {
 export interface ServiceRun extends Disposable {
   /** Resolves when every copy is ready. Undefined if the test cannot direct them. */
   stage(): Promise<Stage | undefined>;
+  /** Records it if the copies have stopped with work left, and without a fault. @returns whether they have */
+  noteStandstill?(): Promise<boolean>;
 }

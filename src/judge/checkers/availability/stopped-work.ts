@@ -1,0 +1,27 @@
+/** The finding for an application that has work left, and has stopped without a fault. */
+import type { EventOf, Standstill } from '../../../model/event.ts';
+import { span } from '../../../model/phrases.ts';
+import type { StallFinding } from '../hold-findings.ts';
+
+const SIGN_WORDS: Readonly<Record<Standstill['sign'], string>> = {
+  locked: 'Its lock stayed taken, and the copies kept asking for it.',
+  failing: 'Its command failed at every start.',
+  unstarted: 'Its servers were new, so the work was still to be done.',
+};
+
+export const stoppedWork = ({ from, at, sign, printed }: EventOf<'standstill'>, line: number): StallFinding => {
+  const output = printed
+    ? `The copies printed "${printed.line}" ${printed.times === 1 ? 'once' : `${printed.times} times`}.`
+    : 'The copies printed nothing.';
+  return {
+    check: 'liveness',
+    text: `The application did no work for ${span(from, at)}, without any fault. ${SIGN_WORDS[sign]} ${output}`,
+    contenders: [],
+    from,
+    to: at,
+    lines: [line],
+    counts: true,
+    lasts: true,
+    hasWorkLeft: true,
+  };
+};
