@@ -11,7 +11,7 @@ import type { Nanos } from '../../../model/time.ts';
 import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
-import { classOfService } from './service-overlaps.ts';
+import { classOfService, excuseOfService, lateHoldOf } from './service-overlaps.ts';
 
 /** The faults that kept the holder's copy from renewing its lock at this moment. */
 const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
@@ -91,8 +91,15 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
 /** Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy up, are what the scenario tests. */
 export const excuseOfApplication = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const { begin, lock } = run;
-  if (isOfSlowStart(later, run) && !hasWatchedLease(earlier, run)) return 'a lease may have ended while the copies were starting';
-  const isHeldUp = holdUpsOf(earlier, later, run).length + holdUpsAt(later, earlier.enterAt, run).length > 0;
-  const isKeptTooLong = begin.witness === 'work' && !begin.longWork && !lock.renews && !isHeldUp;
-  return isKeptTooLong ? `the test kept ${processOf(earlier.contender)} inside until its lease may have ended` : undefined;
+  const late = hasWatchedLease(earlier, run) ? lateHoldOf([earlier, later], run) : undefined;
+  if (!late && isOfSlowStart(later, run)) return 'a lease may have ended while the copies were starting';
+  // Where the watch shows whose lease had ended, a fault of the other copy explains nothing.
+  const holdUps = late
+    ? run.faults
+        .disturbing(processOf(late.contender), 'links', run.turns.of(late).from, later.enterAt)
+        .filter(({ kind }) => effectsOf(kind).stallsHolder)
+    : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
+  const isKeptTooLong = begin.witness === 'work' && !begin.longWork && !lock.renews && holdUps.length === 0;
+  if (isKeptTooLong) return `the test kept ${processOf(earlier.contender)} inside until its lease may have ended`;
+  return late && lock.renews ? excuseOfService(earlier, later, run) : undefined;
 };

@@ -39,7 +39,7 @@ export const isLongEnough = ({ inside, entering }: HoldPair, { begin: { witness 
 };
 
 /** The one of the two whose lease had ended when both were inside. */
-const overrunOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
+export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
   const from = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
     const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, lapseOf(hold, run));
@@ -49,7 +49,7 @@ const overrunOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
 
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (!leaseOf(earlier, run) && !leaseOf(later, run)) return classOfUnseen(earlier, later, run);
-  if (overrunOf([earlier, later], run)) return 'overrun';
+  if (lateHoldOf([earlier, later], run)) return 'overrun';
   const isStolen = (hold: Hold): boolean => {
     const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
     return how === 'removed' && (entry?.ended?.by ?? entry?.owner) !== entry?.owner && at <= later.enterAt;
@@ -63,7 +63,9 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   if (!lease) return undefined;
   const copy = processOf(hold.contender);
   const idle = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
-  const hasMissedRenewal = (lease.renewals.length > 0 || run.lock.renews) && idle > renewalInterval(run.lock.lease ?? 0);
+  const hasMissedRenewal =
+    (lease.renewals.length > 0 || run.lock.renews) &&
+    idle > renewalInterval(run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0);
   const isEnough = idle > 0 && (idle + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
   return isEnough
     ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
@@ -72,7 +74,7 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
 
 /** Why an overrun does not count; undefined if it counts. A fault that held the holder up is what the scenario tests. */
 export const excuseOfService = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
-  const late = overrunOf([earlier, later], run);
+  const late = lateHoldOf([earlier, later], run);
   const since = late && leaseOf(late, run)?.grantedAt;
   if (!late || since === undefined) return undefined;
   return longestOf(faultsHoldingUp(processOf(late.contender), run), since, late.certainAt) > 0 ? undefined : pauseBehindOverrun(late, run);

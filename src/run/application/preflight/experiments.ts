@@ -97,7 +97,9 @@ export class ApplicationExperiments {
     if (!heir || !service.callsWork) return killed;
 
     const { ownTtl, application } = conclude({ ...killed, longestSleep: backOffIn(bed.events, bed.history.watch.run) });
-    return { ...killed, longWork: await this.#keepHolder(victim, heir, { ...application, lease: ownTtl ?? undefined }) };
+    const longWork = await this.#keepHolder(victim, heir, { ...application, lease: ownTtl ?? undefined });
+    // What the rival did beside a working holder may confirm the lock, or refute it.
+    return { ...killed, longWork, seen: await this.#findLock() };
   }
 
   get #hasRerun(): boolean {

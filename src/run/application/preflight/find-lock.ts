@@ -162,8 +162,8 @@ const signsOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
     Number(sightings.some(isTakenAsLock)),
-    Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(tenureOf(candidate) === 'work'),
+    Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(sightings.every(isNamedAfterWork)),
     median(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
     -(leaseOf(candidate) ?? 0),
