@@ -113,8 +113,8 @@ export const roundedLease = (longest: Millis, asked = PREFLIGHT_TTL): Pick<LockT
   return longest <= asked && longest > asked - Math.min(900, asked / 4) ? {} : { ownTtl: Math.ceil(longest / 100) * 100 };
 };
 
-export const leaseOf = (snapshots: readonly Keys[], key: string, asked?: Millis): Pick<LockTraits, 'ownTtl'> =>
-  roundedLease(Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease))), asked);
+export const leaseOf = (snapshots: readonly Keys[], key: string): Pick<LockTraits, 'ownTtl'> =>
+  roundedLease(Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease))));
 
 /** A holder that renews its session does so before this share of the session's time is over. */
 const RENEWAL_SHARE = 0.75;

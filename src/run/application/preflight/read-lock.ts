@@ -11,7 +11,7 @@ import type { FoundLock } from '../../../model/found-lock.ts';
 import { namesOfJob } from '../../../model/job-lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
 import { can } from '../../../model/topology.ts';
-import { expires, leaseOf, removedKeys } from '../../preflight/observed-keys.ts';
+import { expires, removedKeys, roundedLease } from '../../preflight/observed-keys.ts';
 import type { Keys } from '../../preflight/server-inspector.ts';
 import type { LockEntries } from '../../preflight/shared-lock.ts';
 import { findLock } from './find-lock.ts';
@@ -61,6 +61,13 @@ const snapshotOf = async (context: ServiceContext, scout: RowScout, enter: Enter
   return later ? snapshotOf(context, scout, later, tries - 1) : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
 };
 
+/** A late snapshot shows only the rest of a lease. The watch shows all of it, if it follows the key. */
+const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]): Millis =>
+  Math.max(
+    ...(keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease),
+    ...events.flatMap((event) => (event.type === 'change' && event.key === key && !event.ephemeral ? (event.ttl ?? []) : [])),
+  );
+
 /** A job queue may store other keys that expire. The lock's lease is the one that the preflight asked for, or else the longest. */
 const leaseIn = async (
   { bed, askedTtl }: ServiceContext,
@@ -70,7 +77,9 @@ const leaseIn = async (
   const expiring = [...keys.keys()].filter((key) => expires(keys, key));
   // A key stays while it has other holders, or for the rest of its period.
   const isRemoved = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
-  const leases = (isRemoved ? await removedKeys(bed, expiring) : expiring).map((key) => leaseOf([keys], key, askedTtl).ownTtl);
+  const leases = (isRemoved ? await removedKeys(bed, expiring) : expiring).map(
+    (key) => roundedLease(longestLeaseOf(key, keys, bed.events), askedTtl).ownTtl,
+  );
   if (leases.length === 0) return { ownTtl: null };
   if (leases.includes(undefined)) return {};
   return { ownTtl: Math.max(...leases.map((lease) => lease ?? 0)), ...(askedTtl !== PREFLIGHT_TTL && { askedTtl }) };
