@@ -75,3 +75,9 @@ it('takes no signal for the lock, which a holder sets and a rival consumes at on
   };
   expect(lockOf(signal)).toBeUndefined();
 });
+
+it("takes no queue's timer for the lock of one copy", () => {
+  const talk = new Copies({ work: true });
+  for (const order of ['a', 'b']) talk.create('c1', 'check').work('c1', order).change({ what: 'expired', key: 'check' }).wait(100);
+  expect(findLock(talk.run, { trustsNames: true })).toBeUndefined();
+});

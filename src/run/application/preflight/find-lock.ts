@@ -137,6 +137,9 @@ const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
   return isTakenAsLock(sighting) || (created.entry === undefined && !created.adds && hasEnd && isContested(sighting, run));
 };
 
+/** A key that is left to expire may be a timer, such as that of a queue's check for stalled jobs. */
+const isGivenBack = ({ entry: { ended, owner } }: Sighting): boolean => ended?.what === 'deleted' && ended.by === owner;
+
 const tenureOf = ({ sightings }: Candidate): Tenure => {
   const finished = sightings.filter(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended);
   if (finished.length === 0 || new Set(sightings.map(({ entry }) => entry)).size < AGREEING_SHARE * sightings.length) return 'term';
@@ -162,6 +165,7 @@ const signsOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
     Number(sightings.some(isTakenAsLock)),
+    Number(candidate.naming !== undefined),
     Number(tenureOf(candidate) === 'work'),
     Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(sightings.every(isNamedAfterWork)),
@@ -213,6 +217,7 @@ export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: 
   const [best] = [...grouped(seen, formOf).values()]
     .map((all) => withOneKeyEach(all) ?? [])
     .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }))
+    .filter(({ naming, sightings }) => !trustsNames || naming !== undefined || sightings.some(isGivenBack))
     .filter((candidate) => isConfirmed(candidate, run))
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
