@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { KEY } from '../../../history/history-builder.fixture.ts';
-import { CREATED, Talk } from '../../duties/talk.fixture.ts';
-import { unmetLossesOfWork } from './unmet-losses.ts';
+import { KEY } from '../../history/history-builder.fixture.ts';
+import { unmetLossesOfWork } from '../checkers/coverage/unmet-losses.ts';
+import { CREATED, Talk } from './talk.fixture.ts';
 
 const LEASED = { ...CREATED, ttl: 20_000 };
 
