@@ -87,6 +87,8 @@ export class Entries {
   end: Nanos = NEVER;
   readonly #nodes: readonly string[];
   readonly #firstKeyOf: (key: string) => string;
+  /** Whether a new entry only shares its key with the lock. */
+  readonly #isData: (created: Change) => boolean;
   readonly #wallAtOrigin: number;
   readonly #traffic: Traffic;
   readonly #pauses: Pauses;
@@ -102,7 +104,8 @@ export class Entries {
   readonly #unwatched = new Map<string, Entry>();
   #lastOfTap = { seq: 0, at: 0 };
 
-  constructor({ nodes, keys, otherKeys = [], contract, startedAt }: Begin, traffic: Traffic, pauses: Pauses) {
+  constructor({ nodes, keys, otherKeys = [], contract, startedAt, foundLock }: Begin, traffic: Traffic, pauses: Pauses) {
+    this.#isData = ({ exchange }) => foundLock?.isField === true && exchange !== undefined && !foundLock.acquires.includes(exchange.shape);
     this.#nodes = nodes;
     this.#firstKeyOf = (key) => (otherKeys.includes(key) || contract?.oncePer ? (keys[0] ?? key) : key);
     this.#wallAtOrigin = Date.parse(startedAt) || 0;
@@ -202,6 +205,7 @@ export class Entries {
   #apply(change: Change, open: OpenEntries): void {
     const { what, by, adds, score, entry: name } = change;
     const entry = open.get(name);
+    if (!entry && this.#isData(change)) return;
     const isUpdate = entry && (what === 'renewed' || (what === 'overwritten' && (by === entry.owner || adds)));
     const isWrite = what === 'created' || what === 'overwritten';
     if (isWrite && isFreeing(change)) {

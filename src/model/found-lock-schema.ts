@@ -8,5 +8,6 @@ export const foundLockSchema = z.object({
   pattern: z.string().optional(),
   acquires: z.array(z.string()),
   tenure: z.enum(TENURES),
+  isField: z.literal(true).optional(),
   isQueue: z.literal(true).optional(),
 });

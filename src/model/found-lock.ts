@@ -19,6 +19,8 @@ export interface FoundLock {
   readonly tenure: Tenure;
   /** A queue hands out its keys, so a copy asks for no key in particular. */
   readonly isQueue?: true;
+  /** It is one field of a hash, whose other fields may be the user's data. They are not judged, and no value is recorded. */
+  readonly isField?: true;
 }
 
 /** The keys on the servers that are known by name. */

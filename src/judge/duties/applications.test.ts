@@ -111,3 +111,12 @@ describe('a leader', () => {
     expect(talk.repeat(jobs, () => talk.work('c1')).breaches).toEqual(breaches);
   });
 });
+
+it.each([
+  ['result', 'HSET', []],
+  ['lock', 'SET', ['release:foreign-delete']],
+])("a rival that deletes the field %s of the lock's hash, written by %s, gives %j", (entry, shape, breaches) => {
+  const talk = new Application({ isField: true }).send('c1', shape, '1', { ...ENDLESS, entry });
+  if (entry !== 'lock') talk.send('c1', 'SET', '1', { ...ENDLESS, entry: 'lock' }).send('c1', shape, '1', { ...ENDLESS, entry });
+  expect(talk.work('c1', () => talk.send('c2', 'HDEL', '1', { ...DELETED, entry }).wait(100)).breaches).toEqual(breaches);
+});

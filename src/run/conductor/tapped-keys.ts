@@ -18,6 +18,7 @@ export const tappedKeysOf = (customLock: CustomLock | undefined, keys: readonly 
   return {
     exact: [...keys, ...otherKeys, ...(foundLock ? exactKeysOf(foundLock) : [])],
     name,
+    hidesValues: foundLock?.isField,
     patterns: [...patterns, ...ofPeriods],
     acquires: customLock && can(customLock.on, 'redis') ? acquires : undefined,
   };

@@ -116,8 +116,8 @@ const TENURE_WORDS: Readonly<Record<Tenure, string>> = {
   term: ' A copy keeps it from one piece of work to the next.',
 };
 
-export const measuredInWords = (measured: Measured, { seen, service }: Results, askedTtl: Millis): string[] => [
-  ...(seen ? [`Its lock is ${seen.name}.${TENURE_WORDS[seen.lock.tenure]}`] : []),
+export const measuredInWords = (measured: Measured, { seen, service, worksOnce }: Results, askedTtl: Millis): string[] => [
+  ...(seen ? [`Its lock is ${seen.name}.${worksOnce ? '' : TENURE_WORDS[seen.lock.tenure]}`] : []),
   ...takeoverInWords(measured, service, askedTtl),
 ];
 

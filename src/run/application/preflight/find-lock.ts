@@ -77,8 +77,8 @@ const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined 
     const holdsIn = (some: readonly Sighting[]): number => new Set(some.map(({ hold }) => hold)).size;
     const common = [...grouped(ofWork, ({ entry }) => entry.key).values()].filter((ofKey) => holdsIn(ofKey) === holdsIn(ofWork));
     const ofKey = common.find((some) => some.some(isNamedAfterWork)) ?? common.at(-1) ?? [];
-    // Of a key's entries, the first stands for all: it may have several fields, or be on several servers.
-    return [...grouped(ofKey, ({ hold }) => hold).values()].flatMap((ofHold) => ofHold.slice(0, 1));
+    // Of a key's entries, one stands for all: it may have several fields, or be on several servers.
+    return [...grouped(ofKey, ({ hold }) => hold).values()].flatMap((ofHold) => ofHold.find(isTakenAsLock) ?? ofHold[0]);
   });
   return chosen.every(({ length }) => length > 0) ? chosen.flat() : undefined;
 };
@@ -195,6 +195,7 @@ const describe = (candidate: Candidate, run: RunState): SeenLock => {
       acquires: [...new Set(requests.map(({ shape }) => shape))],
       tenure: tenureOf(candidate),
       ...(isQueue && { isQueue }),
+      ...(requests.some(({ shape }) => shape === 'HSETNX') && { isField: true }),
     },
     name: pattern || list(serverKeys.map(keyInWords)),
     lease: leaseOf(candidate),

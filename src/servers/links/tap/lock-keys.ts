@@ -12,6 +12,8 @@ export interface LockKeySpec {
   readonly acquires?: readonly string[] | undefined;
   /** The lock is not known yet. No value is recorded. */
   readonly isPreflight?: boolean;
+  /** The lock shares its key with the user's data. */
+  readonly hidesValues?: boolean | undefined;
   /** The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is named after the lock too. */
   readonly name?: string;
 }
@@ -45,9 +47,11 @@ export class LockKeys {
   readonly #acquires: readonly string[] | undefined;
   /** Of the keys that only a pattern matches: whether an acquire has had them. */
   readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
+  readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];
 
-  constructor({ exact, patterns = [], acquires, isPreflight = false, name }: LockKeySpec) {
+  constructor({ exact, patterns = [], acquires, isPreflight = false, hidesValues = isPreflight, name }: LockKeySpec) {
+    this.#hidesValues = hidesValues;
     this.isPreflight = isPreflight;
     this.#acquires = acquires;
     this.exact = exact.filter((key) => key !== '');
@@ -72,7 +76,7 @@ export class LockKeys {
   }
 
   showsValueOf(key: string): boolean {
-    return !this.isPreflight && (this.exact.includes(key) || this.#followed.get(key) === true);
+    return !this.#hidesValues && (this.exact.includes(key) || this.#followed.get(key) === true);
   }
 
   /** Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*` does not count. */
