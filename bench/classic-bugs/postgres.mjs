@@ -3,7 +3,8 @@ import { randomUUID } from 'node:crypto';
 import pg from 'pg';
 
 const ignoreErrors = (emitter) => emitter.on('error', () => {});
-export const newPool = () => ignoreErrors(new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1 })).on('connect', ignoreErrors);
+export const newPool = () =>
+  ignoreErrors(new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 })).on('connect', ignoreErrors);
 export const pool = newPool();
 
 export const isTrue = async (client, call) => (await client.query(`SELECT ${call} AS result`)).rows[0].result;
