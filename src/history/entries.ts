@@ -193,8 +193,9 @@ export class Entries {
     const earliestAt = exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(TAP, at - 2 * RECORDING_LAG, at);
     const open: OpenEntries = keys.get(key) ?? new Map();
     // Holders may all write the same value. Then a watch takes one's write over another's key for a renewal.
-    const { owner = event.by } = open.get(event.entry) ?? {};
-    const isTakenOver = event.what === 'renewed' && owner !== event.by && PLAIN_WRITES.includes(exchange?.shape ?? '');
+    const present = open.get(event.entry);
+    const startsLease = present?.owner !== undefined && present.owner !== event.by && (event.ttl ?? 0) >= (latestOf(present).ttl ?? 0);
+    const isTakenOver = event.what === 'renewed' && startsLease && PLAIN_WRITES.includes(exchange?.shape ?? '');
     const change: Change = { ...event, ...(isTakenOver && { what: 'overwritten' }), line, exchange, earliestAt };
     exchange?.changes.push(change);
     this.#apply(change, open);

@@ -6,7 +6,7 @@ import { RedlockChaosError } from '../../../model/errors.ts';
 import type { Begin, Body, HistoryEvent } from '../../../model/event.ts';
 import { incarnationOf } from '../../../model/life.ts';
 import type { Scenario } from '../../../model/scenario.ts';
-import { millis, type Nanos } from '../../../model/time.ts';
+import { isoDate, millis, type Nanos } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { packageVersion } from '../../../servers/runtime/package-root.ts';
 import { beginLineOf } from '../../conductor/begin-line.ts';
@@ -84,7 +84,7 @@ export const judgeStoppedWork = async (
   const plan = planRun(BASELINE, lock, { chosen: 'by-name', lockOptions: {} }, SEED);
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
   const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
-  const startedAt = new Date(clock.wall() - millis(now)).toISOString();
+  const startedAt = isoDate(clock.wall() - millis(now));
   const begin = { ...beginLineOf({ plan, deployment, seed: SEED, origin, clock }, { keys: [], nodes }), startedAt };
   folder.write('history.jsonl', historyOf(begin, events, { ...standstill, ...(printed && { printed }) }, now));
   writeRecipe(folder, plan, { seed: SEED, infra, version: packageVersion(), compose });
