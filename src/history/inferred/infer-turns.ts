@@ -27,7 +27,7 @@ const shapesOf = (changes: readonly (Change | undefined)[], { acquires }: FoundL
 
 const releaseOf = ({ ended, owner }: Entry): Change | undefined => (ended?.what === 'deleted' && ended.by === owner ? ended : undefined);
 
-/** The process was told of this grant, and had not given it back by then. */
+/** The process had received this grant, and had not released it by then. */
 const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
   entry.created.earliestAt <= at &&
   (entry.to >= at || (entry.created.exchange?.reply !== undefined && (releaseOf(entry)?.earliestAt ?? NEVER) > at));

@@ -38,7 +38,7 @@ export class CopyResources implements Disposable {
   readonly #names: readonly string[];
   /** Files may have secrets, so they are in no run folder. */
   readonly #folder: string;
-  /** The same folder, as the copies are told it. */
+  /** The path of that folder that the copies get. */
   readonly #shortPath: string;
   readonly #ports: number[] = [];
   /** Root's program may change to another user. That user may enter these folders, and cannot list or guess their names. */

@@ -1,6 +1,6 @@
 /**
  * Gives a folder a short second path: a link in /tmp. The path of a Unix socket may have only 107 bytes, on macOS 103, and our temporary folders
- * use most of them. The link's name follows from the folder's path, so whoever removes the folder of a dead run finds the link too.
+ * use most of them. The link's name follows from the folder's path, so the clean-up of a dead run finds the link too.
  */
 import { createHash } from 'node:crypto';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';

@@ -23,7 +23,7 @@ import type { ServiceContext } from './watch-service.ts';
 
 type Enter = EventOf<'enter'>;
 
-/** The pace is taken from this many holds, or from those that come within the time. */
+/** The pace is measured over this many holds, or until the time limit. */
 const [CALM_HOLDS, CALM_TIME] = [5, 4_000];
 
 export interface Experiment extends ServiceContext {
