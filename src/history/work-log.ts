@@ -2,10 +2,12 @@
  * Writes the holds of self-driven programs into the history, with sequence numbers and times. They come from the witness of a service, or from the
  * events file, to which all programs append their `enter` and `exit` lines.
  */
+
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
+import { every } from '../model/ticks.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../model/time.ts';
 import { OUTPUT_DELAY } from '../model/tolerances.ts';
 import { type ProgramLine, readProgramLine } from './program-line.ts';
@@ -37,6 +39,8 @@ export interface WorkLogOptions {
   readonly clock: Clock;
   /** A program that enters its own key again is still one holder. */
   readonly isReentrant?: boolean | undefined;
+  /** The file is not expected to grow, so it is not polled. */
+  readonly hasOtherWitness?: boolean;
   /** Called when lines have been added to the history. */
   readonly onLines: () => void;
 }
@@ -51,7 +55,7 @@ export class WorkLog implements Disposable {
   readonly #holds = new Map<string, ProgramHold[]>();
   /** The current process of each contender; a restart increases the number. */
   readonly #incarnations = new Map<string, number>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Disposable | undefined;
   readonly #copied: string[] = [];
   #ops = 0;
   #polledAt: Nanos | undefined;
@@ -64,9 +68,10 @@ export class WorkLog implements Disposable {
     writeFileSync(options.file, '');
     this.#tail = new Tail(options.file);
     this.#history = openSync(options.history, 'a');
-    this.#timer = setInterval(() => {
+    if (options.hasOtherWitness) return;
+    this.#timer = every(POLL_INTERVAL, () => {
       if (this.poll()) options.onLines();
-    }, POLL_INTERVAL);
+    });
   }
 
   /** Copies new lines. @returns whether there were any */
@@ -170,7 +175,7 @@ export class WorkLog implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#timer);
+    this.#timer?.[Symbol.dispose]();
     this.#tail[Symbol.dispose]();
     closeSync(this.#history);
   }

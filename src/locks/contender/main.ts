@@ -19,7 +19,7 @@ import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
 import { Loop } from './loop.ts';
 import { withOwnName } from './other-name.ts';
-import { ProgramStops } from './program-stops.ts';
+import { LOOK_EVERY, ProgramStops } from './program-stops.ts';
 import type { Assignment, FromContender, ToContender } from './protocol.ts';
 import type { Recorder } from './recorder.ts';
 import { isClean, writeOutputTo } from './reuse.ts';
@@ -71,7 +71,9 @@ const runContender = async (assignment: Assignment): Promise<void> => {
       : undefined;
   // Watching takes CPU time, and pauses before the workload do not matter.
   run.watchPauses = () => {
-    for (const { recorder } of run.askers) recorder.watchGaps();
+    // No hold of a service passes through this process, and `stops` has the short pauses of the service itself.
+    const interval = stops && assignment.customLock?.traits?.service ? LOOK_EVERY : undefined;
+    for (const { recorder } of run.askers) recorder.watchGaps(interval);
     stops?.start();
   };
   const done = (): Promise<void> => {

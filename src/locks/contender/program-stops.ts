@@ -4,10 +4,11 @@
  */
 
 import type { Gap } from '../../model/event.ts';
+import { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
 import { descendantsOf, ProgramMeter, type ProgramTime, type ThreadTime } from '../../servers/runtime/processor-time.ts';
 
-const LOOK_EVERY: Millis = 100;
+export const LOOK_EVERY: Millis = 100;
 /** Shorter stops are not recorded, like those of a contender's event loop. */
 const SHORTEST: Nanos = nanos(50);
 /** The list of its processes is updated once in so many measurements. */
@@ -35,7 +36,7 @@ export class ProgramStops implements Disposable {
   readonly #options: ProgramStopsOptions;
   readonly #meter = new ProgramMeter();
   readonly #look: () => ProgramTime;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Disposable | undefined;
   #isDisposed = false;
   #threads: ReadonlyMap<number, ThreadTime> = new Map();
   #lastAt: Nanos = 0;
@@ -56,7 +57,7 @@ export class ProgramStops implements Disposable {
     this.#threads = this.#look().threads;
     this.#lastAt = this.#options.clock.now();
     this.#ran.push({ at: this.#lastAt, sum: 0 });
-    this.#timer = setInterval(() => this.look(), LOOK_EVERY);
+    this.#timer = every(LOOK_EVERY, () => this.look());
   }
 
   look(): void {
@@ -87,7 +88,7 @@ export class ProgramStops implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isDisposed = true;
-    clearInterval(this.#timer);
+    this.#timer?.[Symbol.dispose]();
     this.#meter[Symbol.dispose]();
     this.#write();
   }

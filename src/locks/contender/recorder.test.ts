@@ -51,3 +51,15 @@ it('takes no time before the workload for a gap', async () => {
   recorder.record({ type: 'enter', op: 1, key: 'k' });
   expect(stage.history.map(({ type }) => type)).toEqual(['started', 'enter']);
 });
+
+it('does not take its sleep between rare ticks for a gap', () => {
+  stage = new Stage();
+  let now = 0;
+  using recorder = new Recorder(stage.writer('c1'), { ...stage.clock, now: () => nanos(now) }, () => {});
+  recorder.watchGaps(100);
+  for (now of [110, 250, 1_000]) recorder.record({ type: 'started', pid: 1 });
+  expect(stage.history.filter(({ type }) => type === 'gap')).toMatchObject([
+    { from: nanos(170), to: nanos(250) },
+    { from: nanos(250), to: nanos(1_000) },
+  ]);
+});

@@ -1,7 +1,9 @@
 /** Writes a contender's events to the history, and records gaps in which its event loop did not run. */
+
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body } from '../../model/event.ts';
-import { type Clock, millis, type Nanos } from '../../model/time.ts';
+import { every } from '../../model/ticks.ts';
+import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { SHORTEST_GAP } from '../../model/tolerances.ts';
 
 /** A gap begins up to this long before the pause. The judge allows for half of the shortest gap. Each tick wakes the process. */
@@ -11,8 +13,9 @@ export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
   readonly #wrote: () => void;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Disposable | undefined;
   #lastTick: Nanos = Number.POSITIVE_INFINITY;
+  #interval: Nanos = nanos(TICK);
   #lastCpu: Nanos = 0;
   #ended = false;
   /** Records whether the custom lock's program is still in the critical section. Called after each gap. */
@@ -24,10 +27,11 @@ export class Recorder implements Disposable {
     this.#wrote = wrote;
   }
 
-  /** Gaps are recorded from now on. */
-  watchGaps(): void {
+  /** Gaps are recorded from now on. A longer `interval` misses short gaps between two ticks. */
+  watchGaps(interval: Millis = TICK): void {
     if (this.#timer || this.#ended) return;
-    this.#timer = setInterval(() => this.#tick(), TICK);
+    this.#interval = nanos(interval);
+    this.#timer = every(interval, () => this.#tick());
     this.#tick();
   }
 
@@ -43,7 +47,7 @@ export class Recorder implements Disposable {
   end(body: Body): number {
     this.record(body);
     this.#ended = true;
-    clearInterval(this.#timer);
+    this.#timer?.[Symbol.dispose]();
     return this.#writer.count;
   }
 
@@ -55,8 +59,11 @@ export class Recorder implements Disposable {
   #tick(): void {
     const now = this.#clock.now();
     const used = cpu();
-    if (now - this.#lastTick > SHORTEST_GAP) {
-      this.#writer.append({ type: 'gap', from: this.#lastTick, to: now, cpu: used - this.#lastCpu }, now);
+    const delay = now - this.#lastTick - this.#interval;
+    if (delay + nanos(TICK) > SHORTEST_GAP) {
+      // The process slept until its tick was due, so a short delay does not make a gap of the whole interval.
+      const from = Math.max(this.#lastTick, now - 2 * delay);
+      this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
       this.#wrote();
       void this.recordIfInside?.();
     }
@@ -65,7 +72,7 @@ export class Recorder implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#timer);
+    this.#timer?.[Symbol.dispose]();
   }
 }
 

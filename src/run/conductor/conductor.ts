@@ -193,7 +193,7 @@ export class Conductor implements Disposable {
     const assignedAt = context.clock.now();
     let stage: Stage | undefined;
     try {
-      stage = await service?.stage();
+      stage = await service?.stage(this.#options.onStarted);
     } catch (error) {
       if (error instanceof TooLateError && (await service?.noteStandstill?.())) return assignedAt;
       throw error;

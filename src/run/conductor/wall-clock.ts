@@ -1,4 +1,5 @@
 /** Notices when the host's wall clock moves against its monotonic one: a suspended laptop, a stepped clock. */
+import { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 
 const LOOK_EVERY: Millis = 200;
@@ -15,11 +16,10 @@ export const watchWallClock = (clock: Clock, moved: (by: Millis) => void): Dispo
     return after - before > LONGEST_READING ? difference() : wall - millis(after);
   };
   let last = difference();
-  const timer = setInterval(() => {
+  return every(LOOK_EVERY, () => {
     const now = difference();
     if (Math.abs(now - last) <= TOLERANCE) return;
     moved(now - last);
     last = now;
-  }, LOOK_EVERY);
-  return { [Symbol.dispose]: () => clearInterval(timer) };
+  });
 };

@@ -43,6 +43,8 @@ export interface StoryRun {
   readonly onStep?: (step: string) => void;
   /** The result is wanted even if the signal cuts the run short. */
   readonly mayBePartial?: true;
+  /** Other runs, or the answer, wait for this one. */
+  readonly isUrgent?: true;
 }
 
 export class StoryRunner implements Disposable {
@@ -76,8 +78,9 @@ export class StoryRunner implements Disposable {
     signal,
     onStep,
     mayBePartial,
+    isUrgent,
   }: StoryRun): Promise<RunResult | undefined> {
-    using slot = await this.#options.pool?.testbedStarts.take();
+    using slot = await this.#options.pool?.testbedStarts.take(isUrgent);
     if (signal.aborted) return undefined;
     const result = await execute(planOwnStory(story, { lock, topology }, seed, name), {
       ...this.#options,

@@ -1,6 +1,8 @@
 /** Finds contenders whose client bypasses a link with a fault on it. The fault does not hit them, so no verdict can be trusted. */
+
 import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
+import { every } from '../../model/ticks.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { InjectedFaults } from './injected-faults.ts';
@@ -19,21 +21,16 @@ export interface BypassDetectorOptions {
 
 export class BypassDetector implements Disposable {
   /** The detectors of all runs look at the same moment, so that the machine's connections are listed once. */
-  static readonly #all = new Set<BypassDetector>();
-  static #timer: NodeJS.Timeout | undefined;
-
+  readonly #timer = every(LOOK_EVERY, () => this.#lookUnlessBusy());
   readonly #options: BypassDetectorOptions;
   /** Each fault is reported once. */
   readonly #reported = new Set<InjectedFault>();
   /** Listing the connections may take longer than the interval between two looks. */
   #isLooking = false;
+  #isDisposed = false;
 
   constructor(options: BypassDetectorOptions) {
     this.#options = options;
-    if (BypassDetector.#all.add(this).size > 1) return;
-    BypassDetector.#timer = setInterval(() => {
-      for (const detector of BypassDetector.#all) detector.#lookUnlessBusy();
-    }, LOOK_EVERY);
   }
 
   #lookUnlessBusy(): void {
@@ -49,7 +46,7 @@ export class BypassDetector implements Disposable {
     const faults = injectedFaults.active.filter((named) => !this.#reported.has(named) && this.#linksOf(named).length > 0);
     if (faults.length === 0) return;
     const connected = [...((await connections()) ?? [])];
-    if (!BypassDetector.#all.has(this)) return;
+    if (this.#isDisposed) return;
     for (const named of faults) {
       const [first] = connected.flatMap(([contender, addresses]) => {
         const reached = this.#bypassed(named, contender, addresses);
@@ -78,7 +75,7 @@ export class BypassDetector implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    BypassDetector.#all.delete(this);
-    if (BypassDetector.#all.size === 0) clearInterval(BypassDetector.#timer);
+    this.#isDisposed = true;
+    this.#timer[Symbol.dispose]();
   }
 }

@@ -31,7 +31,8 @@ export class LiveHistory implements Disposable {
     this.#tail = new Tail(file);
     this.watch = new Watch(() => this.#tail.read(), begin);
     if (workLog === undefined) return;
-    const work = new WorkLog({ file: workLog, history: file, clock, isReentrant, onLines: () => this.watch.look() });
+    const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
+    const work = new WorkLog({ file: workLog, history: file, clock, isReentrant, hasOtherWitness, onLines: () => this.watch.look() });
     this.#work = work;
     this.watch.onEvent((event) => {
       if (event.type === 'death') for (const death of work.died(event)) this.writer.append(death, clock.now());

@@ -58,9 +58,10 @@ export const applicationStage = ({
     readiness.see(event);
   });
   return {
-    async stage() {
+    async stage(onStarted) {
       if (application && !startsWithStory(application)) {
         await readiness.of(copies, { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork }, signal);
+        onStarted();
         if (application.takesTurns && hasOwnWork) await readiness.afterTurns(copies, application.interval, signal);
         else if (isPeriodic) await pause(BACKLOG, signal);
         writer.append({ type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' }, clock.now());

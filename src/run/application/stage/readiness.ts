@@ -74,7 +74,11 @@ export class Readiness {
   /** Call it after `of`. `interval`: the time between two holds. */
   async afterTurns(copies: readonly string[], interval: Millis, signal: AbortSignal): Promise<void> {
     const haveWorked = async (): Promise<true | undefined> => copies.every((copy) => this.#working.has(copy)) || undefined;
-    await unlessLate(until(Math.max(LEAST_TIME_FOR_TURNS, TURNS * interval), 'a hold of each copy', haveWorked, signal), undefined, signal);
+    await unlessLate(
+      until(Math.max(LEAST_TIME_FOR_TURNS, TURNS * interval), 'a hold of each copy', haveWorked, signal, LOOK_INTERVAL / 4),
+      undefined,
+      signal,
+    );
     await pause(BACKLOG, signal);
   }
 

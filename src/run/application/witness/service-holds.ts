@@ -4,7 +4,7 @@ import { processOf } from '../../../model/life.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 
 /** A hang-up or a death is seen this much later at most, perhaps after a rival has entered. */
-const LATE_END: Nanos = nanos(250);
+export const LATE_END: Nanos = nanos(250);
 
 export interface ServiceHold {
   readonly copy: string;

@@ -3,13 +3,14 @@
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { type ServiceOptions, type ServiceTraits, witnessOf } from '../../../model/service.ts';
-import type { Millis } from '../../../model/time.ts';
+import { every } from '../../../model/ticks.ts';
+import { type Millis, millis } from '../../../model/time.ts';
 import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { LiveHistory } from '../../testbed/live-history.ts';
 import type { WorkAddresses } from '../work-address/work-addresses.ts';
 import { LogWitness } from './log-witness.ts';
 import { RequestWitness } from './request-witness.ts';
-import { ServiceHolds } from './service-holds.ts';
+import { LATE_END, ServiceHolds } from './service-holds.ts';
 import { recogniseLog } from './service-log.ts';
 import { WorkWitness } from './work-witness.ts';
 
@@ -60,6 +61,8 @@ export const openWitness = async ({
     if (event.type === 'death') holds.died(event.contender);
     if (event.type === 'request') logWitness?.requested(event);
     if (event.type === 'rerun') logWitness?.ended(event.writer);
+    // The work address announces each change, so only an overlap needs a later look.
+    if (event.type === 'enter' && workWitness) setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
     requestWitness?.see(event);
   });
   let isOpen = true;
@@ -73,7 +76,7 @@ export const openWitness = async ({
     // Timers fire before sockets are read, so a hang-up may still be waiting.
     if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(before));
   };
-  const timer = setInterval(look, POLL_INTERVAL);
+  const timer = workWitness && !logWitness ? undefined : every(POLL_INTERVAL, look);
   return {
     holds,
     look,
@@ -92,7 +95,7 @@ export const openWitness = async ({
       look();
       if (log?.leader === 'silent') for (const hold of holds.all) holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
       isOpen = false;
-      clearInterval(timer);
+      timer?.[Symbol.dispose]();
       stopListening();
       logWitness?.[Symbol.dispose]();
       workWitness?.[Symbol.dispose]();

@@ -13,6 +13,7 @@ import { idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import { Repeats } from '../repeats.ts';
+import type { StoryRun } from '../story-runner.ts';
 import type { HuntTally, SweepTally } from '../tally.ts';
 import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
@@ -94,7 +95,7 @@ export class Sweep {
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
-    const result = await this.#run(trials);
+    const result = await this.#run(trials, { isUrgent: true });
     if (!result) return { phasesLeft: trials.length };
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
     const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
@@ -164,7 +165,7 @@ export class Sweep {
       runner,
       signal,
       jobs: 1,
-      run: (story) => this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
+      run: (story) => this.#run(trialsOf(story), { name, isUrgent: true }).catch(reportingTo(this.#options.onInternalError)),
       shows: async (result, story) => (await outcomeOfBatch(result, trialsOf(story))).suspicions.some((again) => again.cause === cause),
     });
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);
@@ -191,7 +192,7 @@ export class Sweep {
     return withLockOptions(storyOfTrials(trials, this.#options.profile, this.#renews), this.#options.lockOptions);
   }
 
-  #run(trials: readonly PlannedTrial[], more: { name?: string; onStep?: (step: string) => void } = {}): Promise<RunResult | undefined> {
+  #run(trials: readonly PlannedTrial[], more: Pick<StoryRun, 'name' | 'onStep' | 'isUrgent'> = {}): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(trials, profile);
     this.#runs += 1;

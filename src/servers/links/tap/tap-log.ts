@@ -1,8 +1,10 @@
 /** Writes the tap's lines into a history, within bounds. Lines wait for `flush`, so that several share one write. */
+
 import { closeSync, openSync } from 'node:fs';
 import { writeLine } from '../../../history/writer.ts';
 import { type ConversationLine, MOST_TAP_MEGABYTES, TAP } from '../../../model/conversation.ts';
 import type { Gap } from '../../../model/event.ts';
+import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
 import { Overload } from './overload.ts';
 
@@ -45,7 +47,7 @@ export interface TapLogOptions {
 export class TapLog {
   readonly #options: TapLogOptions;
   readonly #fd: number;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Disposable;
   #waiting: string[] = [];
   #count = 0;
   #reported = 0;
@@ -59,7 +61,7 @@ export class TapLog {
     this.#fd = openSync(options.file, 'a');
     this.#lastActive = options.clock.now();
     this.#overload = new Overload(this.#lastActive);
-    this.#timer = setInterval(() => this.#tick(), TICK);
+    this.#timer = every(TICK, () => this.#tick());
   }
 
   add(line: ConversationLine): void {
@@ -118,7 +120,7 @@ export class TapLog {
     if (this.#state === 'closed') return this.#count;
     this.flush();
     this.#state = 'closed';
-    clearInterval(this.#timer);
+    this.#timer[Symbol.dispose]();
     closeSync(this.#fd);
     return this.#count;
   }
