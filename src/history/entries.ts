@@ -42,6 +42,10 @@ const latestOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? crea
 /** The owner's own updates. */
 export const renewalsOf = ({ updates, owner }: Entry): Change[] => updates.filter(({ by }) => by === owner);
 
+/** The change by which its owner removed it. */
+export const releaseOf = ({ ended, owner }: Entry): Change | undefined =>
+  ended?.what === 'deleted' && ended.by === owner ? ended : undefined;
+
 /** The latest change that its owner made to the entry before this time. */
 export const lastWrite = (entry: Entry, before: Nanos): Change =>
   entry.updates.findLast(({ by, at }) => by === entry.owner && at <= before) ?? entry.created;

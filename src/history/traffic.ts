@@ -19,6 +19,10 @@ export interface Change extends EventOf<'change'> {
   readonly earliestAt: Nanos;
 }
 
+/** The shapes of the requests that made these changes. */
+export const shapesOf = (changes: readonly (Change | undefined)[], except: readonly string[] = []): ReadonlySet<string> =>
+  new Set(changes.flatMap((change) => change?.exchange?.shape ?? []).filter((shape) => !except.includes(shape)));
+
 type Connection = EventOf<'connection'> & TimeSpan;
 
 export class Traffic {

@@ -56,7 +56,7 @@ export interface Application extends ApplicationTraits {
   readonly period: Millis | undefined;
 }
 
-type Pace = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
+type LeaseTiming = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
 
 /** Where no lease was measured, a holder is watched for this long. */
 const LEAST_PATIENCE: Millis = 8_000;
@@ -64,14 +64,15 @@ const LEAST_PATIENCE: Millis = 8_000;
 const LATE_TAKEOVER: Millis = 2_000;
 
 /** If the lock of a holder can end at all, another copy has it within this time. A renewed lease may have been measured with two thirds left. */
-export const patienceOf = ({ lease, interval, backOff = interval }: Pace): Millis =>
+export const patienceOf = ({ lease, interval, backOff = interval }: LeaseTiming): Millis =>
   Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + backOff);
 
 /** Long work outlasts a second lease too, unless that is long. The first duplicate of a job may go to the busy copy, and wait there. */
-export const longWorkOf = (pace: Pace): Millis => patienceOf(pace) + Math.round(Math.min(0.75 * (pace.lease ?? 0), LEAST_PATIENCE));
+export const longWorkOf = (timing: LeaseTiming): Millis =>
+  patienceOf(timing) + Math.round(Math.min(0.75 * (timing.lease ?? 0), LEAST_PATIENCE));
 
 /** A measured lease includes the wait for the rival's next attempt. The real lease lasts at least this long. */
-export const certainLeaseOf = ({ lease, interval, backOff = interval, isLeaseSeen }: Pace): Millis =>
+export const certainLeaseOf = ({ lease, interval, backOff = interval, isLeaseSeen }: LeaseTiming): Millis =>
   lease === undefined ? SHORTEST_LEASE : Math.round(Math.max(lease / 2, 0.9 * lease - (isLeaseSeen ? 0 : backOff)));
 
 /** The lock belongs to its holder's connection. */

@@ -3,9 +3,9 @@ import {
   BREACH_NAMES,
   type BreachClass,
   type BreachName,
+  breachClassOf,
   CHECK_NAMES,
   type CheckName,
-  classOf,
   isSafetyCheck,
   OVERLAP_CLASSES,
   type OverlapClass,
@@ -13,7 +13,7 @@ import {
 
 /** The class of an overlap, or the way in which a duty was broken. */
 export type ViolationClass = OverlapClass | BreachClass;
-export const VIOLATION_CLASSES: readonly ViolationClass[] = [...OVERLAP_CLASSES, ...BREACH_NAMES.map(classOf)];
+export const VIOLATION_CLASSES: readonly ViolationClass[] = [...OVERLAP_CLASSES, ...BREACH_NAMES.map(breachClassOf)];
 
 /** A violation by check, and by class where it has one. */
 export interface Violation {

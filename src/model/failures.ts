@@ -420,7 +420,7 @@ export const BREACH_NAMES = Object.keys(BREACHES) as BreachName[];
 
 /** The part of a breach's name after its check. */
 export type BreachClass = BreachName extends `${string}:${infer Class}` ? Class : never;
-export const classOf = (name: BreachName): BreachClass => name.slice(name.indexOf(':') + 1) as BreachClass;
+export const breachClassOf = (name: BreachName): BreachClass => name.slice(name.indexOf(':') + 1) as BreachClass;
 /** `name`: of a breach or any other violation. */
 export const checkOf = (name: string): CheckName => name.split(':')[0] as CheckName;
 

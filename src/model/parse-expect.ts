@@ -2,7 +2,7 @@
 
 import { UsageError } from './errors.ts';
 import { type Expectation, SAFETY_VIOLATIONS, type ViolationClass } from './expectation.ts';
-import { BREACH_NAMES, CHECK_NAMES, checkOf, classOf, OVERLAP_CLASSES } from './failures.ts';
+import { BREACH_NAMES, breachClassOf, CHECK_NAMES, checkOf, OVERLAP_CLASSES } from './failures.ts';
 
 const FORMS = 'holds, violated, violated:<check>, violated:<check>:<class>, unavailable or any';
 
@@ -20,7 +20,7 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
   const check =
     CHECK_NAMES.find((name) => name === checkName) ?? refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
-  const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(classOf);
+  const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(breachClassOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
   const known = classes.find((name) => name === className) ?? refuse(`no class is called "${className}"; there are ${classes.join(', ')}`);
   return { kind: 'violations', required: [{ check, class: known }], allowed: [] };

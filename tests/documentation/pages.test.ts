@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../src/model/errors.ts';
-import { BREACH_NAMES, type BreachName, CHECK_NAMES, checkOf, classOf } from '../../src/model/failures.ts';
+import { BREACH_NAMES, type BreachName, breachClassOf, CHECK_NAMES, checkOf } from '../../src/model/failures.ts';
 import { REPORTS } from '../../src/report/catalogue.ts';
 import { FAULTS } from '../../src/run/faults/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';
@@ -28,7 +28,7 @@ it('docs/verdicts.md has a row for each breach, and names it beside its check', 
   const rows = PAGES.find(({ path }) => path === 'docs/verdicts.md')?.text.match(/^\|.*/gm) ?? [];
   const isDocumented = (name: BreachName): boolean =>
     rows.some((row) => row.includes(`| \`${name}\` |`)) &&
-    rows.some((row) => row.startsWith(`| \`${checkOf(name)}\``) && row.includes(`\`${classOf(name)}\``));
+    rows.some((row) => row.startsWith(`| \`${checkOf(name)}\``) && row.includes(`\`${breachClassOf(name)}\``));
   expect(BREACH_NAMES.filter((name) => !isDocumented(name))).toEqual([]);
 });
 

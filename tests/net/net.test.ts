@@ -1,7 +1,7 @@
 /** Every recorded history is judged as its pin says. See README.md. */
 import { expect, it } from 'vitest';
 import type { Judged } from '../../src/judge/check-history.ts';
-import { BREACH_NAMES, classOf } from '../../src/model/failures.ts';
+import { BREACH_NAMES, breachClassOf } from '../../src/model/failures.ts';
 import { historyNames, judgeHistory, pinPath, readPin, storedSize } from './histories.ts';
 import { readIndex } from './index-page.ts';
 import { MUTANTS, misjudges } from './mutants.ts';
@@ -79,5 +79,5 @@ it('the index describes every history of a custom lock or a mended verdict', () 
 
 it('every breach appears in some pin', () => {
   const pins = inDefaultCheck.map(readPin).join('');
-  expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${classOf(breach)}[,\n]`))).toEqual([]);
+  expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${breachClassOf(breach)}[,\n]`))).toEqual([]);
 });

@@ -39,7 +39,7 @@ describe('a run that proved nothing', () => {
     const settled = await outcomeOf([unproved, answer]);
     expect(settled).toMatchObject({ made: 2, folder: answer.folder, exitCode: answer.exitCode, tries: ['unproved', answer.folder] });
     expect(settled.outcome).toEqual(['It ran.', 'Before this run, 1 run proved nothing.']);
-    expect(settled.said).toEqual(['failover on sentinel: the run proved nothing. Run 2 of at most 3.']);
+    expect(settled.said).toEqual(['failover on sentinel: the run proved nothing. Run 2 of at most 3. Reason: The fault met no live lock.']);
   });
 
   it('stays inconclusive after the last retry', async () => {
@@ -79,7 +79,9 @@ describe('a run with a lost lock, but without an overlap', () => {
     const settled = await outcomeOf([lost, held, violated]);
     expect(settled).toMatchObject({ made: 3, folder: 'violated', exitCode: 1, tries: ['lost', 'holds', 'violated'] });
     expect(settled.outcome).toEqual(['It ran.', 'In an earlier run the lock was lost too, but no second holder entered.']);
-    expect(settled.said[0]).toBe('failover on sentinel: the lock was lost, but no second holder entered. Run 2 of at most 3.');
+    expect(settled.said[0]).toBe(
+      'failover on sentinel: the lock was lost, but no second holder entered. Run 2 of at most 3. Reason: c1 lost its lock.',
+    );
   });
 
   it('stays a finding after three runs without an overlap, even if the others hold', async () => {

@@ -31,7 +31,10 @@ export const repeatUntilAnswered = async (
     const { scenario, lock } = latest;
     const number = runs.length + 1;
     const reason = isLostLock(decisiveRun(runs)) ? 'the lock was lost, but no second holder entered' : 'the run proved nothing';
-    onRepeat(`${scenario} on ${lock}: ${reason}. Run ${number} of at most ${retries + 1}.`);
+    const doubt = decisiveRun(runs)
+      .doubts.slice(0, 1)
+      .map((text) => ` Reason: ${text}`);
+    onRepeat(`${scenario} on ${lock}: ${reason}. Run ${number} of at most ${retries + 1}.${doubt}`);
     latest = await make(number);
     runs = [...runs, latest];
   }

@@ -12,20 +12,14 @@ import type { FoundLock } from '../../model/found-lock.ts';
 import { lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
-import { type Entry, renewalsOf } from '../entries.ts';
+import { type Entry, releaseOf, renewalsOf } from '../entries.ts';
 import { countBefore, SpanIndex } from '../span-index.ts';
 import { type Moment, NEVER } from '../time-span.ts';
-import type { Change, Exchange } from '../traffic.ts';
+import { type Exchange, shapesOf } from '../traffic.ts';
 import type { HeldTurn, Turn } from '../turns.ts';
 import { type Attempt, attemptsIn, settledAt } from './attempts.ts';
 import { activitiesOf, type Evidence, firstRequestOf, type KeyActivity, lastGrantOf } from './key-activity.ts';
 import { serverKeysOf } from './server-keys.ts';
-
-/** The shapes of a lock's requests, by what they were seen to do. */
-const shapesOf = (changes: readonly (Change | undefined)[], { acquires }: FoundLock): ReadonlySet<string> =>
-  new Set(changes.flatMap((change) => change?.exchange?.shape ?? []).filter((shape) => !acquires.includes(shape)));
-
-const releaseOf = ({ ended, owner }: Entry): Change | undefined => (ended?.what === 'deleted' && ended.by === owner ? ended : undefined);
 
 /** The process had received this grant, and had not released it by then. */
 const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
@@ -45,8 +39,8 @@ class TurnInference {
   constructor(lock: FoundLock, evidence: Evidence) {
     this.#lock = lock;
     this.#evidence = evidence;
-    this.#releases = shapesOf(evidence.entries.all.map(releaseOf), lock);
-    this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock);
+    this.#releases = shapesOf(evidence.entries.all.map(releaseOf), lock.acquires);
+    this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
   }
 
   add(activity: KeyActivity): void {

@@ -120,3 +120,21 @@ it.each([
   if (entry !== 'lock') talk.send('c1', 'SET', '1', { ...ENDLESS, entry: 'lock' }).send('c1', shape, '1', { ...ENDLESS, entry });
   expect(talk.work('c1', () => talk.send('c2', 'HDEL', '1', { ...DELETED, entry }).wait(100)).breaches).toEqual(breaches);
 });
+
+describe("a write over a rival's record of a period", () => {
+  const RESULT = { what: 'overwritten', ttl: 5_000 } as const;
+  const afterWork = () => new Application({ tenure: 'period' }).send('c1', 'SET', 'OK', CREATED).work('c1');
+  const overwriting = (talk: Application) =>
+    talk
+      .expire()
+      .send('c2', 'SET', 'OK', CREATED)
+      .work('c2', () => talk.wait(50).send('c1', 'SETEX', 'OK', RESULT).wait(100)).breaches;
+
+  it('is no breach if it stores the result of the last work', () => {
+    expect(overwriting(afterWork())).toEqual([]);
+  });
+
+  it('is a breach once that result is stored', () => {
+    expect(overwriting(afterWork().send('c1', 'SETEX', 'OK', { ...RESULT, ttl: 800 }))).toEqual(['release:foreign-overwrite']);
+  });
+});

@@ -4,7 +4,7 @@ import type { Entry } from '../../history/entries.ts';
 import { renewalsOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
+import { type Exchange, shapesOf } from '../../history/traffic.ts';
 import { type Turn, wasHeld } from '../../history/turns.ts';
 import { namesKey } from '../../model/conversation.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -58,10 +58,8 @@ type IsRenewal = (exchange: Exchange) => boolean;
 
 /** A renewal is known by its effect. If none has succeeded in the run, it is the request that sets an expiry, and does not acquire. */
 const renewalTest = ({ entries, begin }: RunState): IsRenewal => {
-  const shapesOf = (changes: readonly (Change | undefined)[]) => new Set(changes.flatMap((change) => change?.exchange?.shape ?? []));
-  const renewals = shapesOf(entries.all.flatMap(renewalsOf));
   // Another thread of an application may be asking, with a script that also sets an expiry.
-  for (const shape of begin.foundLock?.acquires ?? []) renewals.delete(shape);
+  const renewals = shapesOf(entries.all.flatMap(renewalsOf), begin.foundLock?.acquires);
   if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
   const others = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
   return ({ shape, setsExpiry, reply }) => setsExpiry === true && !others.has(shape) && reply?.refused === true;

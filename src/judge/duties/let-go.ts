@@ -1,10 +1,9 @@
 /** Let go: after its release, refusal or death, nothing of a contender keeps the others out for longer than the servers need. */
 
-import type { Entry } from '../../history/entries.ts';
-import { endedWithoutRequest, lastWrite, renewalsOf, storesOf } from '../../history/entries.ts';
+import { type Entry, endedWithoutRequest, lastWrite, releaseOf, renewalsOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Exchange } from '../../history/traffic.ts';
+import { type Exchange, shapesOf } from '../../history/traffic.ts';
 import { type HeldTurn, type Turn, wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -232,7 +231,6 @@ export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accus
   yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blocking(stall, run);
-  const releases = run.entries.all.filter(({ ended, owner }) => ended?.what === 'deleted' && ended.by === owner);
-  const releaseShapes = new Set(releases.flatMap(({ ended }) => ended?.exchange?.shape ?? []));
+  const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
   if (releaseShapes.size > 0) for (const turn of run.turns.held) yield neverReleased(turn, releaseShapes, run);
 }

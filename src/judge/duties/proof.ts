@@ -6,7 +6,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import type { ProofLine } from '../../model/duty.ts';
-import { BREACHES, type BreachName, checkOf, classOf } from '../../model/failures.ts';
+import { BREACHES, type BreachName, breachClassOf, checkOf } from '../../model/failures.ts';
 import { processOf } from '../../model/life.ts';
 import { span } from '../../model/phrases.ts';
 import { keyInWords } from '../../model/postgres-lock.ts';
@@ -123,7 +123,7 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
   const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
   return {
     check: checkOf(name),
-    class: classOf(name),
+    class: breachClassOf(name),
     text,
     key,
     contenders,

@@ -5,10 +5,11 @@ import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { certainlyAhead } from '../../history/stored-lock.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Change } from '../../history/traffic.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
+import { namesKey } from '../../model/conversation.ts';
 import type { BreachName } from '../../model/failures.ts';
 import { keyInWords, lockNameOf } from '../../model/postgres-lock.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -93,11 +94,17 @@ const isKeyOfOne = (
 };
 
 /** A record that outlasts the work may get the work's result. If that comes late, the key stays taken for no shorter, so it lets nobody in. */
-const storesResult = (change: Change, entry: Entry, { begin, turns }: RunState): boolean => {
+const storesResult = (change: Change, entry: Entry, { begin, turns, traffic }: RunState): boolean => {
   const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
   if (what !== 'overwritten' || begin.foundLock?.tenure !== 'period' || at + nanos(ttl) < expiryOf(entry)) return false;
-  const lastExit = turns.ofOwner({ owner: by, key: entry.key }, 0, earliestAt).findLast(wasHeld)?.exited?.at ?? NEVER;
-  return lastExit <= earliestAt;
+  const exited = turns.ofOwner({ owner: by, key: entry.key }, 0, earliestAt).findLast(wasHeld)?.exited;
+  if (by === undefined || !exited || exited.how === 'died' || exited.at > earliestAt) return false;
+  // Only the first write after the work ends that turn. After a write or an attempt, the copy has begun its next one.
+  const beginsAnew = (request: Exchange): boolean =>
+    request.changes.some(({ key }) => key === entry.key)
+      ? request.reply !== undefined
+      : begin.foundLock?.acquires.includes(request.shape) === true && namesKey(request, entry.key);
+  return !traffic.lockRequestsOf(by, exited.at, earliestAt).some((request) => request !== change.exchange && beginsAnew(request));
 };
 
 const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {

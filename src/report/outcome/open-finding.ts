@@ -27,9 +27,12 @@ const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
 export const sawOverlap = (result: RunResult): boolean =>
   overlapsOf(result).length > 0 || result.tries?.some(({ overlapped }) => overlapped) === true;
 
+const hadOverlongFault = ({ checks }: RunResult): boolean => checks.some(({ values }) => values['overlongFault'] === 1);
+
 /** An overlap that counts, or that only ended too soon for that. Other overlaps have an excuse, such as a busy machine. */
 export const hasOpenOverlap = (result: RunResult): boolean =>
-  result.verdict === 'inconclusive' && overlapsOf(result).some((overlap) => overlap.counts || overlap.class === undefined);
+  result.verdict === 'inconclusive' &&
+  overlapsOf(result).some((overlap) => overlap.counts || (overlap.class === undefined && !hadOverlongFault(result)));
 
 /** Why a run that holds does not show that the lock survives, as a clause. */
 export const luckOf = (result: RunResult): string | undefined => {

@@ -38,13 +38,17 @@ const behindClosedLinks = async (context: FaultContext, node: Node, work: () => 
 const isVolatile = async ({ server, role }: Node): Promise<boolean> =>
   role === 'independent' && server.persistence !== undefined && !(await server.persistence.isEnabled());
 
-/** @throws InfrastructureError with the last line of its log, within a second if the server has ended again */
-const awaitRestart = async ({ name, server }: Node, runtime: Runtime): Promise<void> => {
+/** @throws InfrastructureError with the last line of its log, within a second if the server has ended again. UsageError for a server of the user's */
+const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Promise<void> => {
   const settled = new AbortController();
   const failure = async (): Promise<never> => {
     do await pause(STATE_INTERVAL, settled.signal);
     while ((await runtime.state(name)) !== 'exited');
     const line = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
+    if (role === 'other')
+      throw new UsageError(`${name} does not start again on the data that it left. The last line of its log: ${line ?? 'none'}`, {
+        hint: 'Let its command prepare its folder as an installation does.',
+      });
     throw new InfrastructureError(`${name} does not answer: it ended after its restart. The last line of its log: ${line ?? 'none'}`);
   };
   await Promise.race([server.answered(RESTART_LIMIT, settled.signal), failure()]).finally(() => settled.abort());

@@ -1,6 +1,6 @@
 /** Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story, and counts how often the smallest one fails. */
 import { SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
-import { classOf } from '../../model/failures.ts';
+import { breachClassOf } from '../../model/failures.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -42,7 +42,7 @@ export interface Find extends Failure, Score {
 }
 
 export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
-  `${breach ? classOf(breach) : name}-${seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
+  `${breach ? breachClassOf(breach) : name}-${seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
 
 const REPEATS = 3;
 const COUNTED = 10;

@@ -2,7 +2,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { isFreePort, namesIn, scriptsOf, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
 import type { CopyAssignment, CustomLock, Templates } from '../../model/custom-lock.ts';
@@ -12,15 +12,23 @@ import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { checkFreePorts } from './placeholder-checks.ts';
 
 /** Below the ports that the system hands out, so that no connection takes the port before the copy has started. */
-const [FIRST_PORT, PORTS] = [20_000, 12_000];
-/** The ports of all runs of this command. A copy that is down does not hold its port. */
-const reserved = new Set<number>();
+const [FIRST_PORT, PORTS] = [20_000, 6_000];
+
+/** Undefined if the port is taken. */
+const listenOn = (port: number, host?: string): Promise<Server | undefined> => {
+  const server = createServer((socket) => socket.destroy())
+    .listen(port, host)
+    .unref();
+  return once(server, 'listening').then(
+    () => server,
+    () => undefined,
+  );
+};
 
 const isFree = async (port: number): Promise<boolean> => {
-  const server = createServer().listen(port);
-  const isBound = await once(server, 'listening').then(Boolean, () => false);
-  await new Promise((closed) => server.close(closed));
-  return isBound;
+  const server = await listenOn(port);
+  if (server) await once(server.close(), 'close');
+  return server !== undefined;
 };
 
 /** A custom lock, with the variables of `--env`. */
@@ -40,7 +48,7 @@ export class CopyResources implements Disposable {
   readonly #folder: string;
   /** The path of that folder that the copies get. */
   readonly #shortPath: string;
-  readonly #ports: number[] = [];
+  readonly #reservations: Server[] = [];
   /** Root's program may change to another user. That user may enter these folders, and cannot list or guess their names. */
   readonly #isShared = process.getuid?.() === 0;
 
@@ -71,20 +79,20 @@ export class CopyResources implements Disposable {
     return path;
   }
 
-  /** At random, so that commands that run at the same time seldom try the same port. */
+  /** A copy that is down does not hold its port. So the run listens on a twin of that port, which keeps all other commands off it. */
   async #reservePort(): Promise<number> {
     for (let tried = 0; tried < PORTS; tried += 1) {
       const port = FIRST_PORT + randomInt(PORTS);
-      if (reserved.has(port)) continue;
-      reserved.add(port);
-      this.#ports.push(port);
+      const reservation = await listenOn(port + PORTS, '127.0.0.1');
+      if (!reservation) continue;
+      this.#reservations.push(reservation);
       if (await isFree(port)) return port;
     }
     throw new InfrastructureError('no port is free for {listen}');
   }
 
   [Symbol.dispose](): void {
-    for (const port of this.#ports) reserved.delete(port);
+    for (const reservation of this.#reservations) reservation.close();
     removeShortPath(this.#folder);
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }

@@ -4,9 +4,11 @@ import type { Hold } from '../../../history/holds.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
+import { hasPhases } from '../../../model/found-lock.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
-import { BACKOFF, BUSY_DELAY } from '../../../model/tolerances.ts';
+import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';
@@ -24,6 +26,13 @@ const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
     const until = Math.min(to, end === 'open' ? to : certainAt, grant?.leaseEnd ?? to);
     return sum + Math.max(0, until - Math.max(from, grant?.okAt ?? enterAt));
   }, 0);
+
+/** Every job that an application began is finished, and none came twice. After a fault, only a backlog is likelier to end than to get stuck. */
+const mayHaveDrained = ({ begin: { application, foundLock }, turns, holds, faults }: RunState): boolean => {
+  if (!application || hasPhases(foundLock) || (faults.all.length > 0 && nanos(application.interval) > ROUND_TRIP)) return false;
+  const jobs = [...grouped(holds.all, ({ key }) => key).values()];
+  return jobs.length > 1 && jobs.every((tries) => tries.filter((hold) => turns.of(hold).exited?.how === 'done').length === 1);
+};
 
 export class Liveness implements Checker {
   readonly name = 'liveness';
@@ -102,6 +111,7 @@ export class Liveness implements Checker {
   #excuse(inUse: boolean, from: Nanos, to: Nanos): { readonly why?: string | undefined; readonly isTemporary?: true } {
     if (this.#run.servers.tooFewSince !== undefined) return {};
     if (inUse) return { why: 'a holder was inside with a running lease for most of that time' };
+    if (mayHaveDrained(this.#run)) return { why: 'its queue may have run out of jobs. Let the application or --load keep adding some' };
     const blocked = this.#blockingKeys.excuseAt(to);
     if (blocked !== undefined) return { why: blocked, isTemporary: true };
     if (this.#hadOnlyRestarted(from, to)) return { why: 'its programs had been restarted, and had only just asked for it' };

@@ -1,6 +1,7 @@
 /** Safety: no certain holds of one key overlap unless the contract allows it. Order in the file proves an overlap; clocks only name its class. */
 
 import type { Hold } from '../../../history/holds.ts';
+import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/failures.ts';
@@ -101,6 +102,12 @@ export class MutualExclusion implements Checker {
     return this.#clockMoves.some((at) => at >= since && at - SAMPLING_DELAY <= until);
   }
 
+  /** In words, if a busy machine had made a brief fault long enough to end the lease. */
+  #overlongFaultAt(at: Nanos): string | undefined {
+    const { faults, lock } = this.#run;
+    return faults.all.map((fault) => overlongInWords(fault, lock.timeout ?? 0, at)).find(Boolean);
+  }
+
   #kindOf(pair: HoldPair): OverlapKind {
     return isLongEnough(pair, this.#run) ? this.#classOf(pair) : 'indeterminate';
   }
@@ -137,7 +144,8 @@ export class MutualExclusion implements Checker {
         if (this.#run.begin.witness && holds.every(({ certainLine, endLine }) => certainLine === endLine))
           return 'it is so short that a late line could explain it';
         if (holds.some(hasDied)) return 'it lies between the last certain moment of a dead holder and its recorded death';
-        if (this.#run.begin.witness === 'work') return 'one of them hung up so soon that it may have stopped its work in time';
+        if (this.#run.begin.witness === 'work')
+          return this.#overlongFaultAt(holds[1].enterAt) ?? 'one of them hung up so soon that it may have stopped its work in time';
         return this.#run.lock.evidence === 'self-driven'
           ? 'one of them had left by itself at an unknown time. Let the work call $WORK_URL/KEY, which shows its end'
           : 'one of them had left by itself at an unknown time. Let the program print `lost` and wait for its line';
@@ -174,6 +182,7 @@ export class MutualExclusion implements Checker {
     );
     const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) => `${name} ${this.#counts[name]}`);
     const { permits } = contract;
+    const overlong = this.#inconclusive > 0 && findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
     const verdict: CheckVerdict =
       this.#counted > 0 ? 'fail' : this.#inconclusive > 0 ? 'inconclusive' : holds.all.length > 0 ? 'pass' : 'info';
     return {
@@ -190,7 +199,12 @@ export class MutualExclusion implements Checker {
                 ? `${holds.all.length}, ${permits ? `never over ${permits} at once` : hasOneHolder(contract) ? 'none overlap' : 'none conflict'}`
                 : 'nobody was inside',
       },
-      values: { holds: holds.all.length, ...this.#counts, longestMillis: Math.round(this.#longestNanos / 1e6) },
+      values: {
+        holds: holds.all.length,
+        ...this.#counts,
+        longestMillis: Math.round(this.#longestNanos / 1e6),
+        ...(overlong && { overlongFault: 1 }),
+      },
       findings,
     } as const;
   }

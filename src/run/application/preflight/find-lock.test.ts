@@ -81,3 +81,16 @@ it("takes no queue's timer for the lock of one copy", () => {
   for (const order of ['a', 'b']) talk.create('c1', 'check').work('c1', order).change({ what: 'expired', key: 'check' }).wait(100);
   expect(findLock(talk.run, { trustsNames: true })).toBeUndefined();
 });
+
+it.each<[string, (talk: Copies, copy: string) => Copies]>([
+  ['a second call', (talk, copy) => talk.work(copy)],
+  ['slow work after its call', (talk) => talk.wait(2_500)],
+])('expects a release after %s', (_, more) => {
+  expect(lockOf((talk, copy) => more(talk.create(copy, 'mutex').work(copy), copy).remove(copy, 'mutex'))?.lock.tenure).toBe('work');
+});
+
+it('prefers the lock to a marker that is set under it, and is named after the work', () => {
+  const talk = new Copies({ work: true });
+  for (const order of ['o-1', 'o-2']) talk.create('c1', 'mutex').create('c1', `seen:${order}`).work('c1', order).remove('c1', 'mutex');
+  expect(findLock(talk.run, { trustsNames: true })?.name).toBe('mutex');
+});

@@ -3,7 +3,7 @@
  * through the work, and that the next holder of the same work takes. Two holds must agree, and none may contradict them.
  */
 
-import type { Entry } from '../../../history/entries.ts';
+import { type Entry, releaseOf, renewalsOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Change, Exchange } from '../../../history/traffic.ts';
 import type { HeldTurn } from '../../../history/turns.ts';
@@ -15,7 +15,7 @@ import { list } from '../../../model/phrases.ts';
 import { belongsToSession, keyInWords, lockNameOf } from '../../../model/postgres-lock.ts';
 import { matchesPattern } from '../../../model/service.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
-import { BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
+import { BACKOFF, BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { FIRST_COPY, SECOND_COPY } from '../../preflight/preflight-bed.ts';
 import { mayExclude, patternOf } from './lock-forms.ts';
 
@@ -138,14 +138,20 @@ const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
 };
 
 /** A key that is left to expire may be a timer, such as that of a queue's check for stalled jobs. */
-const isGivenBack = ({ entry: { ended, owner } }: Sighting): boolean => ended?.what === 'deleted' && ended.by === owner;
+const isTended = ({ entry }: Sighting): boolean => releaseOf(entry) !== undefined || renewalsOf(entry).length > 1;
 
+/** One piece of work may make several calls, and go on for a while after the last. */
 const tenureOf = ({ sightings }: Candidate): Tenure => {
-  const finished = sightings.filter(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended);
-  if (finished.length === 0 || new Set(sightings.map(({ entry }) => entry)).size < AGREEING_SHARE * sightings.length) return 'term';
-  const isReleased = ({ hold, entry: { ended, to, created } }: Sighting): boolean =>
-    to - hold.to < BUSY_DELAY && (ended?.what === 'deleted' || created.ephemeral === true || to - hold.to < ROUND_TRIP);
-  return finished.filter(isReleased).length >= AGREEING_SHARE * finished.length ? 'work' : 'period';
+  const grants = [...grouped(sightings, ({ entry }) => entry).values()];
+  const finished = grants.filter((holds) => holds.every(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended));
+  const released = finished.filter(
+    ([{ hold, entry }]) =>
+      entry.to - hold.to <
+      (releaseOf(entry) ? BACKOFF : entry.ended?.what === 'deleted' || entry.created.ephemeral ? BUSY_DELAY : ROUND_TRIP),
+  );
+  const coversSeveral = grants.length < AGREEING_SHARE * sightings.length;
+  if (released.length >= Math.max(coversSeveral ? 2 : 1, AGREEING_SHARE * finished.length)) return 'work';
+  return coversSeveral || finished.length === 0 ? 'term' : 'period';
 };
 
 const median = (values: readonly number[]): number | undefined => values.toSorted((one, other) => one - other)[values.length >> 1];
@@ -165,8 +171,10 @@ const signsOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
     Number(sightings.some(isTakenAsLock)),
-    Number(candidate.naming !== undefined),
+    // No rival gets as far as a marker that is set under the lock.
+    Number(sightings.some((sighting) => isTended(sighting) && isContested(sighting, run))),
     Number(tenureOf(candidate) === 'work'),
+    Number(candidate.naming !== undefined),
     Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(sightings.every(isNamedAfterWork)),
     median(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
@@ -218,7 +226,7 @@ export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: 
   const [best] = [...grouped(seen, formOf).values()]
     .map((all) => withOneKeyEach(all) ?? [])
     .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }))
-    .filter(({ naming, sightings }) => !trustsNames || naming !== undefined || sightings.some(isGivenBack))
+    .filter(({ naming, sightings }) => !trustsNames || naming !== undefined || sightings.some(({ entry }) => releaseOf(entry)))
     .filter((candidate) => isConfirmed(candidate, run))
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))

@@ -3,7 +3,7 @@
  * watches whether another copy enters. All times follow from what the preflight has measured.
  */
 
-import { type Application, endsWithHolder, longWorkOf, patienceOf, USUAL_WORK } from '../../../model/application.ts';
+import { type Application, endsWithHolder, longWorkOf, patienceOf, USUAL_WORK, WORK_LIMIT } from '../../../model/application.ts';
 import { allowsViolation, type Expectation, holds, mayViolate, violates } from '../../../model/expectation.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
@@ -250,7 +250,9 @@ const eachInTurn: ForApplication = (application, topology) => {
 const clockJump: ForApplication = (application, topology) => {
   if (!can(topology, 'protocol') || topology === 'kubernetes') return undefined;
   const nodes = can(topology, 'succession') ? 'primary' : topology === 'independent' ? 'majority' : 'all';
-  const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by: 60_000 } } as const;
+  // The lock of a period is not measured, and may last far longer than the period: Laravel keeps that of a minute for an hour.
+  const by = Math.max(60_000, 2 * (application.lease ?? 0), 100 * Math.min(application.period ?? 0, WORK_LIMIT));
+  const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by } } as const;
   // A holder may still renew its lease before a rival that asks seldom, so one pass says little.
   const expect = afterLossOfServer(topology, "a lease ends by the server's wall clock", application.renews ? mayViolate : violates);
   return onServers(application, jump, { expect, unhealed: true, ...headStartFor(expect, topology) });

@@ -1,0 +1,14 @@
+// @module-tag quick
+/** The cells of the table of classic bugs whose bug needs no fault, so that `test` ends early. `npm run bench:classic-bugs` runs all cells. */
+import { expect, it } from 'vitest';
+import { answerIn, CELLS } from '../../bench/classic-bugs/table.ts';
+import { redlockChaos } from '../../src/cli/command.fixture.ts';
+
+it.concurrent.each(CELLS.filter(({ lock }) => lock === 'pooled-unlock'))(
+  '$lock gets the answer of its row as a $way',
+  { timeout: 240_000 },
+  async (cell) => {
+    const { code, stdout, stderr } = await redlockChaos('test', '--json', ...cell.args);
+    expect(answerIn(stdout, Number(code), cell), stderr).toEqual(cell.expected);
+  },
+);
