@@ -1,51 +1,75 @@
 /**
- * The time from `test` to its answer: `npx tsx bench/test.ts [NAME...]`. A name is `python` for the starter, or a row of `bench/libraries`.
- * `--earlier FOLDER` has another build, whose `run` and `hunt --only single` are timed in turn.
+ * The time from `test` to its answer: `npx tsx bench/test.ts [--earlier FOLDER] [NAME...]`.
+ * A name is `readme` for the README's worker, `python` for the starter, or a row of `bench/libraries`.
+ * `--earlier` has another build, which runs each case first. `--install` only installs the cases.
  */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { execSync, spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { JsonDocument } from '../src/report/formats/json.ts';
 import { choose } from './harness/benchmark.ts';
-import { buildWorker } from './harness/build-worker.ts';
+import { buildWorker, CACHE, digestOf, once } from './harness/build-worker.ts';
 import { env, identifyBuild, ROOT } from './harness/product.ts';
 import { readRows } from './libraries/libraries.ts';
 
-const USUAL = ['python', 'redisson-single', 'kazoo-zookeeper-single', 'etcd-concurrency-etcd-single', 'consul-api-consul-single'];
+const USUAL = ['readme', 'python', 'kazoo-zookeeper-single', 'redisson-single'];
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { earlier: { type: 'string' } } });
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { earlier: { type: 'string' }, install: { type: 'boolean' } } });
 
-/** The starter needs a `python3` with redis-py on the PATH. */
-const wordsOf = (name: string): string[] =>
-  name === 'python'
-    ? ['--on', 'single', '--', 'python3', join(ROOT, 'starters/python/worker.py')]
-    : choose(readRows(), [name], (row) => [row.name]).flatMap(({ on, worker, library, variant = [] }) =>
-        ['--on', on, '--', buildWorker(worker, library.version).path, variant].flat(),
-      );
-
-/** The shell's `times` ends with the CPU time of its children: `0m1.23s 0m0.45s`. */
-const cpuIn = (output: string): number =>
-  [...output.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2).reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
-
-const timed = (build: string, name: string, command: readonly string[]) => {
-  const cwd = join(ROOT, '.redlock-chaos', 'bench', 'test', name);
+/** @returns the folder in which the shell command has run */
+const installed = (name: string, command: string): string => {
+  const cwd = join(CACHE, 'test', name);
   mkdirSync(cwd, { recursive: true });
-  const words = [process.execPath, join(build, 'dist/bin/redlock-chaos.js'), ...command, '--infra', 'local', '--json', ...wordsOf(name)];
-  const began = performance.now();
-  const { stdout, stderr } = spawnSync('sh', ['-c', '"$@"; times >&2', 'sh', ...words], { cwd, env, encoding: 'utf8', maxBuffer: 2 ** 28 });
-  if (stdout === '') throw new Error(`${name}: ${stderr}`);
-  writeFileSync(join(cwd, `${command[0]}.json`), stdout);
-  return { stdout, seconds: Math.round((performance.now() - began) / 1_000), cpu: Math.round(cpuIn(stderr)) };
+  once(join(cwd, '.installed'), digestOf(command), () => execSync(command, { cwd, stdio: ['ignore', 2, 2] }));
+  return cwd;
 };
 
-console.log(`at ${identifyBuild()}`);
-for (const name of positionals.length > 0 ? positionals : USUAL) {
-  const { stdout, seconds, cpu } = timed(ROOT, name, ['test']);
+const readmeWorker = (): string[] => {
+  const file = join(installed('readme', 'npm install --prefix . --no-audit --no-fund bullmq@6.9.0 ioredis@5.11.1'), 'worker.mjs');
+  const [, source] = /```js\n(import [^\n]*'bullmq'.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8')) ?? [];
+  if (source === undefined) throw new Error('README.md has no BullMQ worker');
+  writeFileSync(file, source);
+  return ['--on', 'sentinel', '--', process.execPath, file];
+};
+
+const pythonStarter = (): string[] => {
+  const python = join(installed('python', 'python3 -m venv . && bin/pip install --quiet redis'), 'bin/python');
+  return ['--on', 'single', '--', python, join(ROOT, 'starters/python/worker.py')];
+};
+
+const library = (name: string): string[] =>
+  choose(readRows(), [name], (row) => [row.name]).flatMap(({ on, worker, library, variant = [] }) =>
+    ['--on', on, '--', buildWorker(worker, library.version).path, variant].flat(),
+  );
+
+const wordsOf = (name: string): string[] => (name === 'readme' ? readmeWorker() : name === 'python' ? pythonStarter() : library(name));
+
+/** Of the whole machine, which must be idle: no parent is told the CPU time of a program that was killed with its contender. */
+const cpuSeconds = (): number => cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0) / 1_000;
+
+const timed = (label: string, build: string, name: string, words: readonly string[]) => {
+  const cwd = join(ROOT, '.redlock-chaos', 'bench', 'test', name, label);
+  rmSync(cwd, { recursive: true, force: true });
+  mkdirSync(cwd, { recursive: true });
+  const args = [resolve(build, 'dist/bin/redlock-chaos.js'), 'test', '--infra', 'local', '--json', ...words];
+  const [began, cpuBefore] = [performance.now(), cpuSeconds()];
+  const { stdout, stderr, status } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8', maxBuffer: 2 ** 28 });
+  const [wall, cpu] = [(performance.now() - began) / 1_000, cpuSeconds() - cpuBefore];
+  if (stdout === '') throw new Error(`${name}: ${stderr}`);
+  writeFileSync(join(cwd, 'test.json'), stdout);
   const { runs, answer }: JsonDocument = JSON.parse(stdout);
-  console.log(`${name}: ${seconds} s, ${cpu} s of CPU time, ${runs.length} runs, exit ${answer?.exitCode}. ${answer?.notes.join(' ')}`);
-  if (values.earlier === undefined) continue;
-  const earlier = resolve(values.earlier);
-  const [run, hunt] = [timed(earlier, name, ['run']).seconds, timed(earlier, name, ['hunt', '--only', 'single']).seconds];
-  console.log(`  earlier: ${run} s + ${hunt} s; now ${(seconds / (run + hunt)).toFixed(2)} of that time`);
+  console.log(`${name}, ${label}: ${wall.toFixed(0)} s, ${cpu.toFixed(0)} s of CPU time, ${runs.length} runs, exit ${status}. ${answer?.notes.join(' ')}`);
+  return { wall, cpu };
+};
+
+const cases = (positionals.length > 0 ? positionals : USUAL).map((name) => [name, wordsOf(name)] as const);
+if (!values.install) {
+  console.log(`at ${identifyBuild()}`);
+  for (const [name, words] of cases) {
+    const earlier = values.earlier && timed('earlier', values.earlier, name, words);
+    const now = timed('now', ROOT, name, words);
+    if (earlier) console.log(`${name}: ${(now.wall / earlier.wall).toFixed(2)} of the time, ${(now.cpu / earlier.cpu).toFixed(2)} of the CPU time`);
+  }
 }
