@@ -143,6 +143,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   inside: fields({ op: count, key: text }),
   kept: fields({ op: count, key: text }),
   'late-report': fields({ key: text, said: oneOf('lost', 'renewed') }),
+  discovery: fields({}),
   rerun: fields({ code: optional(count) }),
   standstill: fields({ from: number, sign: oneOf(...SIGNS_OF_WORK), printed: optional(fields({ line: text, times: count })) }),
   cancel: fields({ f: oneOf('acquire', 'release'), key: text }),

@@ -244,6 +244,11 @@ export interface Kept {
   readonly key: string;
 }
 
+/** A service has connected to a sentinel for the first time. The tap does not see these connections. */
+interface Discovery {
+  readonly type: 'discovery';
+}
+
 /** The command of an application has ended, and its contender starts it again. */
 export interface Rerun {
   readonly type: 'rerun';
@@ -443,6 +448,7 @@ export type Body =
   | Inside
   | Kept
   | Rerun
+  | Discovery
   | Standstill
   | LateReport
   | Cancel

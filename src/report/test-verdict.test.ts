@@ -115,7 +115,7 @@ describe('the parts of a test', () => {
 
 it('says how many requests the sweep has left out', () => {
   const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
-  expect(test?.sweep).toBe('The sweep tried all 60 faults at 4 of 7 requests of the lock.');
+  expect(test?.sweep).toBe('The sweep tried all 60 faults at 4 of 7 requests of the lock. `hunt` tries more.');
 });
 
 it('says what an early end has left untested', () => {

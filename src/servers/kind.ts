@@ -65,8 +65,8 @@ export interface ClientSupport {
   readonly hasElections?: true;
   /** The key for a lock's name, if the key determines the server. */
   readonly keyName?: (key: string) => string;
-  /** `open`: registers relays and connections, which close with the contender. */
-  addresses(servers: LockServers, open: Open): Promise<ClientAddresses>;
+  /** `open`: registers relays and connections, which close with the contender. `onDiscovery`: the client asks a sentinel itself. */
+  addresses(servers: LockServers, open: Open, onDiscovery?: () => void): Promise<ClientAddresses>;
 }
 
 /** What is enough for servers that run already. */

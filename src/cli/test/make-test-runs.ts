@@ -1,5 +1,6 @@
 /** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
 
+import { applicationOf } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
@@ -45,7 +46,7 @@ export const makeTestRuns = async (
   const sweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
     if (reason !== undefined) return record.skipSweep(reason);
-    const profile = huntProfileOf(lock, flags.ttl);
+    const profile = { ...huntProfileOf(lock, flags.ttl), lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null };
     using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
     using line = progress.ofRun('sweep');
     await new Sweep({
@@ -59,6 +60,7 @@ export const makeTestRuns = async (
       seed: cells[0]?.seed ?? '',
       shard: flags.shard,
       lockOptions: flags.lockOption,
+      mayUseOneRedis: true,
       stages: ['single'],
       ignored: [],
       proved: record.bugs,

@@ -83,7 +83,8 @@ const runContender = async (assignment: Assignment): Promise<void> => {
   };
   if (assignment.customLock?.source.kind === 'program' && assignment.customLock.source.service) {
     const rerun = (code: number | undefined): void => void run.record({ type: 'rerun', ...(code !== undefined && { code }) });
-    await runService(assignment, assignment.customLock, { gates, ready, rerun, started: run.started, stop: run.stop.signal });
+    const onDiscovery = (): void => run.record({ type: 'discovery' });
+    await runService(assignment, assignment.customLock, { gates, ready, rerun, onDiscovery, started: run.started, stop: run.stop.signal });
     return done();
   }
   if (assignment.customLock && steeringOf(assignment.customLock.traits) !== 'orders') {

@@ -21,6 +21,7 @@ interface ServiceContext {
   readonly ready: () => void;
   /** Reports that the command has ended, and is started again. */
   readonly rerun: (code: number | undefined) => void;
+  readonly onDiscovery: () => void;
   /** Resolves when it begins. */
   readonly started: Promise<void>;
   readonly stop: AbortSignal;
@@ -41,7 +42,7 @@ const sendLoad = async (service: ServiceProcess, rest: Millis, { gates, started,
 /** Runs the command once. Resolves when the contender must stop. @throws EndedError if the command ends */
 const runCommand = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
   const { traits } = customLock;
-  await using running = await (await import('../custom/connect.ts')).startService(assignment, customLock);
+  await using running = await (await import('../custom/connect.ts')).startService(assignment, customLock, context.onDiscovery);
   const { service } = running;
   const ended = new AbortController();
   const stop = AbortSignal.any([context.stop, ended.signal]);

@@ -163,11 +163,12 @@ export const startWork = (contender: ContenderContext, lock: CustomLockAssignmen
 export const startService = (
   { name, history, logs = dirname(history), servers, workload }: ContenderContext & { readonly logs?: string },
   lock: CustomLockAssignment,
+  onDiscovery: () => void,
 ): Promise<{ readonly service: ServiceProcess } & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const { source, on, traits, copy } = lock;
     if (source.kind !== 'program') throw new Error('a module is no service');
-    const addresses = await clientsFor(on).addresses(servers, open);
+    const addresses = await clientsFor(on).addresses(servers, open, onDiscovery);
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
     const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
     const service = open(

@@ -72,7 +72,7 @@ const sweepInWords = ({ requests, leftOut = 0, trials, tried, skipped }: TestFac
   if (skipped !== undefined) return `The sweep does not apply: ${skipped}.`;
   if (requests === 0) return 'The sweep did not begin.';
   const where = `${leftOut > 0 ? `${requests} of ` : ''}${plural(requests + leftOut, 'request')}`;
-  return `The sweep tried ${tried === trials ? 'all' : `${tried} of`} ${plural(trials, 'fault')} at ${where} of the lock.`;
+  return `The sweep tried ${tried === trials ? 'all' : `${tried} of`} ${plural(trials, 'fault')} at ${where} of the lock.${leftOut > 0 ? ' `hunt` tries more.' : ''}`;
 };
 
 /** A question that the lock has survived by chance would make the pinned test flaky. */

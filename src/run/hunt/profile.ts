@@ -45,6 +45,10 @@ export interface HuntProfile {
   readonly hasPhases: boolean;
   /** It calls the work address. */
   readonly isApplication?: boolean;
+  /** The record has the lock of this application, so no third copy is needed to show that a holder has lost it. */
+  readonly isLockFound?: boolean;
+  /** No copy took over from a killed holder, and another run of this command shows that. */
+  readonly lacksTakeover?: boolean;
 }
 
 /** Short enough for many runs, and long enough for a busy machine. */
@@ -86,5 +90,6 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
     ownWork: traits?.jobDuration,
     hasPhases: canChoosePhase(traits),
     isApplication: steeringOf(traits) === 'work-address',
+    isLockFound: traits?.foundLock !== undefined,
   };
 };

@@ -2,12 +2,13 @@
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import type { ChangeKind } from '../../../model/conversation.ts';
-import type { Begin, EventOf, HistoryEvent } from '../../../model/event.ts';
+import type { Begin, EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
 import { byPhase } from './request-phases.ts';
+import { type CopyRole, rolesByShape } from './request-roles.ts';
 
 export interface LearnedRequest {
   readonly phase: LockPhase;
@@ -25,6 +26,8 @@ export interface LearnedRequest {
   readonly effects: ReadonlySet<ChangeKind>;
   /** The errors that the tap has listed for its shape. */
   readonly errors?: readonly string[];
+  /** For an application without phases: the roles in which a copy sends it for its lock or its job. */
+  readonly roles?: readonly CopyRole[];
 }
 
 export interface LearnedLock {
@@ -39,6 +42,8 @@ export interface LearnedLock {
   readonly expires: boolean;
   /** Its waiters are notified, and do not poll. */
   readonly listens: boolean;
+  /** It reaches Sentinel's primary as it would reach one Redis: it asks no sentinel, and waits for no replica. */
+  readonly usesOneRedis?: boolean;
   /** The lease in its runs. */
   readonly ttl: Millis;
   /** How long servers and contenders took to start. */
@@ -69,19 +74,25 @@ const restOfTransactions = (events: readonly HistoryEvent[], sent: readonly Requ
   return new Set(connections.flatMap((all) => all.filter((one, at) => isStart(one) || (isQueued(one) && isQueued(all[at - 1])))));
 };
 
+const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['what']): number =>
+  events.findIndex((event) => event.type === 'milestone' && event.step === step && event.what === what);
+
 /** The victim's requests in this step. */
 const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningStep, begin: Begin | undefined): Request[] => {
   const { phase } = trial;
   const topics = [...sweptTopics(begin, phase), 'heartbeat'];
-  const lineOf = (what: string): number =>
-    events.findIndex((event) => event.type === 'milestone' && event.step === name && event.what === what);
-  const [from, to] = [lineOf('entered-phase'), lineOf('left-phase')];
+  const [from, to] = [lineOf(events, name, 'entered-phase'), lineOf(events, name, 'left-phase')];
   const sent = events
     .slice(from, Math.max(from, to))
     .filter(
       (event): event is Request =>
         event.type === 'request' && (event.by === victimOf(trial) || phase === 'working') && topics.includes(event.topic),
     );
+  // A queue with a backlog may take each job with the end of the last one, and sent its plain acquire only at the start.
+  for (const shape of begin?.foundLock?.isQueue && begin.witness === 'work' ? begin.foundLock.acquires : []) {
+    const acquire = events.findLast((event) => event.type === 'request' && event.shape === shape);
+    if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) sent.push({ ...acquire, topic: 'lock' });
+  }
   // In the other phases a trap finds its request by counting, so none can be left out.
   const rest = phase === 'working' ? restOfTransactions(events, sent) : undefined;
   const isToFirstServer = ({ node }: Request): boolean => begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
@@ -119,12 +130,16 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
   const victim = steps[0]?.trial.victim;
   const played = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
   const sent = begin?.witness === 'work' && hasPhases(begin.foundLock) ? byPhase(played.get('working') ?? [], events, begin) : played;
+  const name = steps[0]?.name ?? '';
+  const ofStep = events.slice(lineOf(events, name, 'triggered'), lineOf(events, name, 'left-phase'));
+  const roles = begin?.witness === 'work' ? rolesByShape(ofStep, sent.get('working') ?? [], begin.foundLock !== undefined) : undefined;
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt.
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) sent.delete('waking');
   // A request that changes the lock, such as its release, is never left out for one that does not.
-  const weightOf = ([{ shape, topic }]: readonly [Request, number]): number => Number(effects.has(shape)) + Number(topic !== 'other');
+  const weightOf = ([{ shape, topic }]: readonly [Request, number]): number =>
+    Number(effects.has(shape)) + Number(topic !== 'other') + Number(roles?.get(shape)?.length !== 0);
   const byWeight = (kinds: ReturnType<typeof distinct>) =>
     kinds.length > MOST_IN_PHASE ? kinds.toSorted((one, other) => weightOf(other) - weightOf(one)) : kinds;
   let leftOut = 0;
@@ -147,10 +162,21 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
       shape,
       effects: effects.get(shape) ?? new Set<ChangeKind>(),
       errors: errors.get(shape) ?? [],
+      ...(roles?.has(shape) && { roles: roles.get(shape) ?? [] }),
     }));
   });
   return { requests, leftOut, listens };
 };
+
+/** The copies of an application then wait for their turns, which keeps no other run from starting. */
+const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined): Millis =>
+  millis(events.find(({ type }) => type === 'milestone' || (type === 'enter' && begin?.application))?.at ?? 0);
+
+/** Only the contender of a service records a discovery. */
+const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
+  begin?.topology === 'sentinel' &&
+  begin.witness !== undefined &&
+  !events.some((event) => event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')));
 
 /** `ttl`: the lease that was asked for. */
 export const learnFrom = async (history: HistorySource, steps: readonly LearningStep[], ttl: Millis): Promise<LearnedLock> => {
@@ -175,6 +201,7 @@ export const learnFrom = async (history: HistorySource, steps: readonly Learning
     expires: lease !== undefined,
     listens: roles.some(({ listens }) => listens),
     ttl: lease ?? ttl,
-    startTime: millis(events.find(({ type }) => type === 'milestone')?.at ?? 0),
+    startTime: startTimeIn(events, begin),
+    usesOneRedis: usesOneRedis(events, begin),
   };
 };

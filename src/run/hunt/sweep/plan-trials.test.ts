@@ -67,6 +67,23 @@ describe('the trials of a sweep', () => {
     expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([[undefined, 'inside'], []]);
   });
 
+  it("leave the other roles of an application's request to the further stage", () => {
+    const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
+    const requests = [
+      { ...request('working', 'take'), roles: ['holder' as const] },
+      { ...request('working', 'add'), roles: [] },
+    ];
+    const namesIn = (plan: typeof singleFaults) =>
+      plan({ ...LEARNED, requests }, profile).flatMap(({ name, trial }) => (trial.fault === 'LOADING' ? name : []));
+    expect(namesIn(singleFaults)).toEqual(['working-take-loading']);
+    expect(namesIn(furtherTrials)).toEqual(['working-take-loading-inside', 'working-add-loading', 'working-add-loading-inside']);
+  });
+
+  it('kill no holder whose takeover has been awaited in vain', () => {
+    const trials = singleFaults(LEARNED, { ...huntProfileOf(lockOf('single'), undefined), lacksTakeover: true });
+    expect(trials.flatMap(({ name, trial }) => (name.includes('kill') ? trial.phase : []))).toEqual(['waiting']);
+  });
+
   it("have names of their own, also for an application's bursts and for similar shapes", () => {
     const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
     const bursts = [1, 2].map((number) => ({ ...request('working', 'burst'), number, isBurst: true as const }));

@@ -11,6 +11,7 @@ import { clientsOf } from '../../../servers/kinds.ts';
 import { isServerError } from '../../faults/at-request.ts';
 import type { HuntProfile } from '../profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
+import { COPY_ROLES } from './request-roles.ts';
 import { canFail } from './server-errors.ts';
 
 export interface PlannedTrial {
@@ -109,6 +110,7 @@ const FURTHER_FAULTS: readonly Variant[] = [
 ];
 
 const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, profile: HuntProfile): boolean => {
+  if (fault === KILL && profile.lacksTakeover && request.phase !== 'waiting') return false;
   if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
   return (phases?.includes(request.phase) ?? request.phase !== 'starting') && (!isServerError(fault) || canFail(request, fault, profile));
 };
@@ -161,7 +163,7 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
   variants.flatMap((variant) =>
     lock.requests
       .filter((request) => fits(variant, request, profile))
-      .flatMap(({ phase, number, isHeartbeat, isBurst, shape, victim }) => {
+      .flatMap(({ phase, number, isHeartbeat, isBurst, shape, victim, roles = COPY_ROLES }) => {
         const { phases: _, ...fault } = variant;
         const which =
           !isBurst && !isHeartbeat && (profile.ownWork !== undefined || phase === 'starting')
@@ -175,10 +177,9 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
           !profile.isApplication &&
           profile.mayChangeTtl &&
           can(profile.topology, 'redis');
-        // Its request may be that of a holder or of a waiter.
         if (profile.isApplication && phase === 'working')
           return nodeChoices(variant, profile).flatMap((nodes) =>
-            [{}, { rival: 'inside' } as const].map((role) => planned({ phase, ...which, ...nodes, ...fault, ...role })),
+            roles.map((role) => planned({ phase, ...which, ...nodes, ...fault, ...(role === 'waiter' && { rival: 'inside' }) })),
           );
         const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
         // A writer meets a reader. If it loses its lock, it also meets the next writer.
@@ -327,6 +328,14 @@ const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSp
   ...(can(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one' ? [{ kind: 'kill', nodes: 'primary' } as const] : []),
 ];
 
+/** The requests of an application without phases, in the roles that the single faults have left out. */
+const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
+  ...lock,
+  requests: lock.requests.flatMap(({ roles, ...request }) =>
+    roles ? { ...request, roles: COPY_ROLES.filter((role) => !roles.includes(role)) } : [],
+  ),
+});
+
 export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const phases = profile.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
   const onServers = serverFaults(profile).flatMap((fault, index) =>
@@ -340,6 +349,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...onServers,
     ...firstUse(lock, 'close-after'),
     ...atEachRequest(FURTHER_FAULTS, lock, profile),
+    ...atEachRequest([...SINGLE_FAULTS, ...FURTHER_FAULTS], inOtherRoles(lock), profile),
   ]);
 };
 

@@ -38,6 +38,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly proved?: ReadonlySet<string>;
   /** Bugs that are reported, but fail nothing. They explain no other failure, which could be a second bug. */
   readonly accepted?: readonly string[];
+  /** Its finds are not written as scenario files, so they may come from other servers than the user has named. */
+  readonly mayUseOneRedis?: boolean;
   readonly clock: Clock;
   readonly onProgress: (progress: SweepProgress) => void;
   readonly onFind: (find: Find) => Promise<void>;
@@ -62,6 +64,8 @@ export class Sweep {
   #tally: HuntTally;
   #runs = 0;
   #renews = false;
+  /** One Redis stands in for Sentinel's six servers. */
+  #isOnOneRedis = false;
 
   constructor(options: SweepOptions) {
     this.#options = options;
@@ -80,10 +84,13 @@ export class Sweep {
     if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) ({ lock, phasesLeft } = await this.#learn());
     if (!lock) return;
     this.#renews = lock.renews;
+    this.#isOnOneRedis = this.#options.mayUseOneRedis === true && lock.usesOneRedis === true;
     // Each machine learns for itself, so a trial belongs to a part by its name alone.
     const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
     const plans = stages.map((stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const);
-    this.#update({ requests: lock.requests.length, ...(lock.leftOut > 0 && { leftOut: lock.leftOut }) });
+    const requests = lock.requests.filter(({ roles }) => roles?.length !== 0 || stages.includes('further')).length;
+    const leftOut = lock.leftOut + lock.requests.length - requests;
+    this.#update({ requests, ...(leftOut > 0 && { leftOut }) });
     // A phase whose requests are not known counts as a fault that is left.
     for (const [stage, trials] of plans)
       this.#updateStage(stage, () => ({ trials: trials.length + phasesLeft, tried: trials.filter((trial) => this.#isDone(trial)).length }));
@@ -133,6 +140,8 @@ export class Sweep {
     const result = await this.#run(batch, { onStep });
     if (!result) return 'done';
     const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
+    // The program may need Sentinel's variables, although it does not use them.
+    if (!isWarm) this.#isOnOneRedis = false;
     queue.giveBack(unreached, failed);
     if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
     const undecided = new Set<PlannedTrial | undefined>();
@@ -194,12 +203,14 @@ export class Sweep {
 
   #run(trials: readonly PlannedTrial[], more: Pick<StoryRun, 'name' | 'onStep' | 'isUrgent'> = {}): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
-    const topology = topologyFor(trials, profile);
+    const topology = topologyFor(trials, this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile);
+    const { lock } = runner.subject;
     this.#runs += 1;
     return runner.run({
       name: 'sweep',
       ...more,
       topology,
+      lock: { ...lock, topologies: [...lock.topologies, topology] },
       story: this.#storyOf(trials),
       seed: `${seed}-s${this.#runs}`,
       signal,

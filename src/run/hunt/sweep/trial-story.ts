@@ -27,7 +27,8 @@ export const topologyFor = (trials: readonly PlannedTrial[], { topology, tapTopo
 
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
 export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
-  const { topology, voters, queues, ownWork, isApplication } = profile;
+  const { topology, voters, queues, ownWork, isApplication, isLockFound } = profile;
+  const needsThirdCopy = isApplication && (!isLockFound || can(topology, 'queues'));
   const ttl = trials[0]?.ttl ?? profile.ttl;
   const [third] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
   const roles = {
@@ -35,7 +36,7 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
     ...(third && { [THIRD]: { [third.field]: true } }),
   };
   const cast = {
-    contenders: queues || isApplication || trials.some(({ trial }) => castOf(trial).includes(THIRD)) ? 3 : 2,
+    contenders: queues || needsThirdCopy || trials.some(({ trial }) => castOf(trial).includes(THIRD)) ? 3 : 2,
     ...(Object.keys(roles).length > 0 && { roles }),
   };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.

@@ -3,6 +3,7 @@
  * afterwards, when the delayed requests arrive.
  */
 
+import { NEVER } from '../../../history/time-span.ts';
 import { pause } from '../../../model/deadline.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { processOf } from '../../../model/life.ts';
@@ -17,7 +18,8 @@ const TURNS = 8;
 
 export const applicationMoves = (stage: ApplicationTrialStage): Moves => {
   const { cast, aftermath, detainer, watch, names, ttl, signal } = stage;
-  const { lock, begin } = watch.run;
+  const { lock, begin, traffic } = watch.run;
+  const isQueue = begin.foundLock?.isQueue === true;
   const copies = new Copies(stage);
   const { attempt } = copies;
   const renewsLease = lock.renews && lock.session !== undefined;
@@ -32,9 +34,21 @@ export const applicationMoves = (stage: ApplicationTrialStage): Moves => {
     await cast.until(() => cast.count('enters', victim) >= wanted || cast.count('enters') >= limit, TURNS * attempt);
   };
 
+  /** A copy sends such a request only between two pieces of work, so a long hold would not bring it. */
+  const takesOrEndsJob = ({ shape }: Trial): boolean =>
+    isQueue &&
+    names
+      .flatMap((name) => traffic.lockRequestsOf(name, 0, NEVER))
+      .some((sent) => sent.shape === shape && sent.changes.some(({ what }) => what === 'created' || what === 'deleted'));
+
   /** The phase is not known, so the victim goes through all of them. */
   const playAnyPhase = async (trial: Trial): Promise<void> => {
-    await copies.stay(lock.renews && !isWaiter(trial) ? Math.max(attempt, LAST_RENEWAL * ttl) : attempt);
+    const renewals = cast.count('renewals', victim);
+    const hasShownAll = (): boolean => trial.fault === undefined && cast.count('renewals', victim) >= renewals + 2;
+    if (isWaiter(trial) || !takesOrEndsJob(trial)) {
+      await copies.stay(attempt);
+      if (lock.renews && !isWaiter(trial)) await copies.stay(Math.max(0, LAST_RENEWAL * ttl - attempt), hasShownAll);
+    }
     await detainer.release(hold);
     if (!isWaiter(trial)) await victimWorks(2);
   };

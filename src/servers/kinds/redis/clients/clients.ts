@@ -6,7 +6,7 @@ import type { Open } from '../../../../model/open-together.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Address, Endpoint, LockServers } from '../../../../model/topology.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
-import { Relay } from '../../../relay.ts';
+import { Relay, type ServerConnection } from '../../../relay.ts';
 import { RedisConnection } from '../connection.ts';
 import { majorityOf } from '../promotion.ts';
 import { connectAuthenticated, needsAuthentication } from './authenticated-connection.ts';
@@ -22,7 +22,7 @@ const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
 const openTo = async (address: Endpoint, open: Open): Promise<Address> =>
   needsAuthentication(address) ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening() : address;
 
-const addresses = async (servers: LockServers, open: Open): Promise<ClientAddresses> => {
+const addresses = async (servers: LockServers, open: Open, onDiscovery?: () => void): Promise<ClientAddresses> => {
   const nodes = (await Promise.all(servers.nodes.map(({ address }) => openTo(address, open)))).map(urlOf);
   const [first] = nodes;
   if (first === undefined) throw new UsageError('there is no server for this lock');
@@ -33,8 +33,13 @@ const addresses = async (servers: LockServers, open: Open): Promise<ClientAddres
   const mapAddress = (host: string, port: string): Address | undefined =>
     servers.natMap[`${host}:${port}`] ?? (isIP(host) === 0 ? undefined : here[sentinelPorts.indexOf(Number(port))]);
   const answers = addressTranslator(mapAddress);
-  for (const sentinel of sentinels)
-    here.push(await open(new Relay({ connect: async () => connectAuthenticated(sentinel), answers })).listening());
+  let isDiscovering = false;
+  const connectTo = async (sentinel: Address): Promise<ServerConnection> => {
+    if (!isDiscovering) onDiscovery?.();
+    isDiscovering = true;
+    return connectAuthenticated(sentinel);
+  };
+  for (const sentinel of sentinels) here.push(await open(new Relay({ connect: () => connectTo(sentinel), answers })).listening());
   const connections = sentinels.map((address, index) => open(new RedisConnection(`sentinel ${index + 1}`, address)));
   const balancer = open(new Relay({ connect: async () => connectAuthenticated(await primaryOf(connections, group, servers.natMap)) }));
   const url = urlOf(await balancer.listening());

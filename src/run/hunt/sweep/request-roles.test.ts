@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import type { HistoryEvent } from '../../../model/event.ts';
+import { rolesByShape } from './request-roles.ts';
+
+/** Each word is `copy:line`. A request in capitals concerns the lock. */
+const rolesIn = (story: string, isLockKnown = true) => {
+  const events = story.split(' ').map((word, at) => {
+    const [by = '', shape = ''] = word.split(':');
+    const request = { type: 'request', by, shape, topic: /[A-Z]/.test(shape) ? 'lock' : 'other' };
+    return { at, ...(/^(enter|kept|exit)$/.test(shape) ? { type: shape, writer: `${by}/1`, op: Number(by[1]) } : request) } as HistoryEvent;
+  });
+  const requests = events.filter((event) => event.type === 'request');
+  return Object.fromEntries([...rolesByShape(events, requests, isLockKnown)].map(([shape, roles]) => [shape, roles.join()]));
+};
+
+const QUEUE = 'c1:kept c2:add c2:TAKE c2:enter c1:RENEW c2:exit c2:ack c2:FREE c1:exit c1:ack c1:FREE c1:add';
+
+it('finds no waiter in a queue, and no role for a request that adds a job', () => {
+  expect(rolesIn(QUEUE)).toEqual({ add: '', TAKE: 'holder', RENEW: 'holder', ack: 'holder', FREE: 'holder' });
+});
+
+it('keeps every request if the lock is not known', () => {
+  expect(rolesIn(QUEUE, false)).toMatchObject({ add: 'holder' });
+});
+
+it('gives a waiter the requests that it sends while it is kept out', () => {
+  expect(rolesIn('c1:kept c2:SET c2:PTTL c1:exit c1:DEL c2:SET c2:enter')).toEqual({ SET: 'holder,waiter', PTTL: 'waiter', DEL: 'holder' });
+});
