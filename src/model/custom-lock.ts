@@ -182,6 +182,8 @@ export interface CustomLockAssignment {
   readonly copy: CopyAssignment;
   /** The file in REDLOCK_CHAOS_EVENTS. */
   readonly workLog: string;
+  /** No step counts the attempts of a waiter, so its contender may ask the servers less and less often. */
+  readonly mayBackOff?: boolean;
   /** How many servers must have its key. */
   readonly quorum: number;
   readonly servers: readonly OpenServer[];

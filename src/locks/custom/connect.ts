@@ -37,6 +37,7 @@ const LOOKUP_LIMIT: Millis = 100;
 /** Attempts get longer with the number of contenders, so that their lookups do not keep the machine busy. */
 const ATTEMPT_PER_CONTENDER: Millis = 10;
 const SHORTEST_ATTEMPT: Millis = 100;
+const LONGEST_ATTEMPT: Millis = 1_000;
 /** Servers that show no lock are asked at the end of an attempt, and seldom. */
 const UNSEEN_ATTEMPT: Millis = 500;
 /** All contenders warm up by acquiring the same lock, one after the other. */
@@ -77,7 +78,7 @@ export const connectCustomLock = (contender: ContenderContext, assignment: Custo
   });
 
 /** What all askers of a process share. */
-type Connection = Pick<CustomLockOptions, 'lookup' | 'refusals' | 'key' | 'ttl' | 'hasLease' | 'attemptLength'> & {
+type Connection = Pick<CustomLockOptions, 'lookup' | 'refusals' | 'key' | 'ttl' | 'hasLease' | 'attemptLength' | 'longestAttempt'> & {
   readonly driver: LockDriver;
 };
 
@@ -138,6 +139,7 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
     ttl,
     hasLease: !clients.sessions && (!traits || (hasLease(traits) && !traits.leaseInValue)),
     attemptLength: isSeen ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders) : UNSEEN_ATTEMPT,
+    ...(lock.mayBackOff && { longestAttempt: Math.min(ttl / 2, LONGEST_ATTEMPT) }),
   };
 };
 

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { clockFrom, nanos, newOrigin } from '../../model/time.ts';
 import { ObservedCustomLock } from './custom-lock.ts';
 import type { DriverGrant } from './driver.ts';
@@ -65,4 +65,17 @@ it.each([
   await lock.acquire();
   nodes = later;
   expect(Number((await lock.currentLease('mine'))?.latestEnd) > clock.now()).toBe(isRunning);
+});
+
+it.each([
+  [undefined, 29],
+  [1_000, 5],
+])('with attempts of up to %s ms, asks the servers %i times in a wait of 2.9 s', async (longestAttempt, times) => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const [refusals, clock] = [vi.fn(async () => []), { now: () => nanos(Date.now()) }];
+  const driver = { acquire: () => new Promise(() => {}) };
+  const lock = new ObservedCustomLock({ driver, refusals, key: 'orders', attemptLength: 100, longestAttempt, clock } as never);
+  while (Date.now() < 2_900) await Promise.all([lock.acquire(), vi.runAllTimersAsync()]);
+  expect(refusals).toHaveBeenCalledTimes(times);
 });

@@ -4,7 +4,7 @@ import { pause } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
 import type { Cancellable, NodeAnswer } from '../../model/event.ts';
 import type { Granted, LeaseBounds, Lock, Refused, ReleaseOrExtension, Unanswered } from '../../model/lock.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
+import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { Cancellation } from './cancellation.ts';
 import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError, type LockDriver } from './driver.ts';
 import type { HeldKey, KeyLookup, LookupResult } from './key-lookup.ts';
@@ -38,6 +38,8 @@ export interface CustomLockOptions {
   readonly otherHolders: OtherHolders;
   /** A driver that waits for the lock counts as refused once in this time, because scenarios may count attempts. */
   readonly attemptLength: Millis;
+  /** The attempts of one wait grow up to this length. Default: they do not grow. */
+  readonly longestAttempt?: Millis;
   /** Closes the driver, the lookups and their connections. */
   readonly close: () => Promise<void>;
 }
@@ -102,7 +104,8 @@ export class ObservedCustomLock implements Lock {
 
   /** What the servers answer during an attempt that lasts its whole time. @throws the signal's reason, if the attempt is over before */
   async #refusalsOfAttempt(signal: AbortSignal): Promise<{ readonly answers: readonly NodeAnswer[] }> {
-    const { key, refusals, attemptLength } = this.#options;
+    const { key, refusals, clock, longestAttempt = 0 } = this.#options;
+    const attemptLength = Math.max(this.#options.attemptLength, Math.min(longestAttempt, 2 * millis(clock.now() - this.#acquireStarted)));
     // Most attempts are over at once, and need no lookup. Servers that do not show the key are asked last: they may block a client that sends
     // many requests that they do not understand.
     const answering = pause(key === undefined ? attemptLength : attemptLength / 2, signal).then(refusals);

@@ -274,7 +274,10 @@ export class Conductor implements Disposable {
       workload,
       waiting: workload.waiting ?? [],
       ...(plan.lock.customLock && {
-        customLock: assignCustomLock(plan.lock.customLock, cluster, { environment, workLog: folder.workLog, lockName }),
+        customLock: {
+          ...assignCustomLock(plan.lock.customLock, cluster, { environment, workLog: folder.workLog, lockName }),
+          mayBackOff: plan.story.steps.every((step) => 'trial' in step) && hasTrials(plan.story),
+        },
       }),
     };
   }
