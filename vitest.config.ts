@@ -30,6 +30,7 @@ export default defineConfig({
           // In a file's head, as `// @module-tag alone`. A single test can have `{ tags: ['quick'] }`. See tests/check/test-file.ts.
           tags: [
             { name: 'quick', description: 'Runs in the default check. All other tests run only with --full.' },
+            { name: 'nightly', description: 'Repeats a mechanism that another test covers, so it runs only with --nightly.' },
             { name: 'docker', description: 'Gets a Docker engine, in the default check too.' },
             { name: 'alone', description: 'Measures time, so nothing runs beside it.' },
             { name: 'long', description: 'Takes minutes, so it starts early.' },

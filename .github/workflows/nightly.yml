@@ -18,7 +18,7 @@ jobs:
         with: { node-version: 24 }
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
-      - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check --full --strict ${{ matrix.part }}
+      - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check --nightly --strict ${{ matrix.part }}
       - if: always()
         uses: actions/upload-artifact@v7
         with:
@@ -26,7 +26,7 @@ jobs:
           path: .redlock-chaos/check
           include-hidden-files: true
           if-no-files-found: ignore
-  # The full check runs every story on local processes. This job runs each scenario's own locks on the published images.
+  # The nightly check runs every story on local processes. This job runs each scenario's own locks on the published images.
   scenarios:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

@@ -77,3 +77,6 @@ export const ownLock = (language: StarterName): StarterLock => {
   }[language];
   return { there: existsSync(placeOf(language)), words: command, env: { PYTHONPATH: placeOf(language, 'lib') } };
 };
+
+/** They take long to build, and another starter covers their servers. Their tests need the tag `nightly`. */
+export const NIGHTLY_STARTERS: readonly string[] = ['leader-election', 'go', 'java', 'php', 'predis'];

@@ -139,7 +139,7 @@ export class Check {
     this.#durations.store(job, results);
     this.#noteRepeatedRuns(job, results);
     const skipped = results.outcomes.filter(({ state }) => state === 'skipped');
-    // The full check promises every story.
+    // The full check promises each of its stories.
     const mustRun = this.#options.full && job.file?.startsWith('tests/scenarios/') === true;
     for (const outcome of skipped) this.#summary.note(mustRun ? 'FAILED' : 'SKIPPED', `${nameOf(outcome)}${mustRun ? ': skipped' : ''}`);
     for (const { state } of results.outcomes) if (state === 'passed') this.#summary.pass();

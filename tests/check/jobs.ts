@@ -1,6 +1,6 @@
 /** What a check runs, in named parts. Each job is one process. */
 import { runCommand } from './run-command.ts';
-import { hasQuickTests } from './test-file.ts';
+import { hasQuickTests, hasTag } from './test-file.ts';
 
 export interface LintJob {
   /** Of package.json. */
@@ -15,8 +15,8 @@ export interface TestJob {
   readonly tests?: readonly string[];
   /** Only tests with the tag `quick`. */
   readonly quick?: boolean;
-  /** All tests but those with the tag `full`. */
-  readonly withoutFull?: boolean;
+  /** All tests but those with this tag. */
+  readonly without?: 'full' | 'nightly';
 }
 
 export type FileJob = TestJob & { readonly file: string };
@@ -43,7 +43,7 @@ const partOf = (file: string): string | undefined => Object.entries(END_TO_END).
 
 /** The slowest first. */
 const codeJobs = (full: boolean): Job[] => [
-  { project: 'unit', withoutFull: !full },
+  { project: 'unit', ...(!full && { without: 'full' as const }) },
   ...['lint:types', 'lint:imports', 'lint:unused', 'lint:style'].map((script) => ({ script })),
 ];
 
@@ -54,9 +54,10 @@ const endToEndFiles = async (): Promise<readonly string[]> => {
   return files.sort();
 };
 
-export const jobsOf = async (parts: readonly string[], full: boolean): Promise<Job[]> => [
+export const jobsOf = async (parts: readonly string[], full: boolean, nightly: boolean): Promise<Job[]> => [
   ...(parts.includes('code') ? codeJobs(full) : []),
   ...(await endToEndFiles())
     .filter((file) => parts.includes(partOf(file) ?? '') && (full || hasQuickTests(file)))
-    .map((file) => ({ project: 'e2e', file, quick: !full })),
+    .filter((file) => nightly || !hasTag(file, 'nightly'))
+    .map((file): Job => ({ project: 'e2e', file, quick: !full, ...(full && !nightly && { without: 'nightly' }) })),
 ];

@@ -7,9 +7,9 @@ import { type Options, readOptions, refuse } from './options.ts';
 import { Unfinished } from './records.ts';
 import { stopCommands } from './run-command.ts';
 
-const chooseJobs = async ({ failed, folder, files, project, parts, full }: Options): Promise<readonly Job[]> => {
+const chooseJobs = async ({ failed, folder, files, project, parts, full, nightly }: Options): Promise<readonly Job[]> => {
   if (failed) return Unfinished.of(folder) ?? refuse('--failed needs an earlier check');
-  return files.length > 0 ? files.map((file) => ({ project, file })) : await jobsOf(parts, full);
+  return files.length > 0 ? files.map((file) => ({ project, file })) : await jobsOf(parts, full, nightly);
 };
 
 const options = readOptions();

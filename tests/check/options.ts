@@ -6,6 +6,8 @@ import { PARTS } from './jobs.ts';
 
 export interface Options {
   readonly full: boolean;
+  /** The full check, and the tests with the tag `nightly`. */
+  readonly nightly: boolean;
   /** Only what has not passed in the last check. */
   readonly failed: boolean;
   /** A flaky test fails the check. */
@@ -22,12 +24,13 @@ export interface Options {
   readonly config: string;
 }
 
-const USAGE = `Usage: bin/check [--full] [--strict] [--failed | PART... | FILE...]. The parts: ${PARTS.join(', ')}.`;
+const USAGE = `Usage: bin/check [--full | --nightly] [--strict] [--failed | PART... | FILE...]. The parts: ${PARTS.join(', ')}.`;
 
 const parse = (): Options => {
   const { values, positionals } = parseArgs({
     options: {
       full: { type: 'boolean', default: false },
+      nightly: { type: 'boolean', default: false },
       failed: { type: 'boolean', default: false },
       strict: { type: 'boolean', default: false },
       folder: { type: 'string', default: '.redlock-chaos/check' },
@@ -42,7 +45,13 @@ const parse = (): Options => {
   const unknown = parts.find((part) => !PARTS.includes(part));
   if (unknown !== undefined) throw new Error(`"${unknown}" is neither a part nor a test file`);
   if ([values.failed, files.length, parts.length].filter(Boolean).length > 1) throw new Error('Choose one of --failed, parts and files');
-  return { ...values, files, parts: parts.length > 0 ? parts : PARTS, setup: Number(values.setup) * 1_000 };
+  return {
+    ...values,
+    full: values.full || values.nightly,
+    files,
+    parts: parts.length > 0 ? parts : PARTS,
+    setup: Number(values.setup) * 1_000,
+  };
 };
 
 export const refuse = (mistake: string): never => {

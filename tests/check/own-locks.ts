@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { STARTERS } from '../../src/cli/commands/starters.ts';
-import { ownLocks } from '../../src/cli/own-locks.fixture.ts';
+import { NIGHTLY_STARTERS, ownLocks } from '../../src/cli/own-locks.fixture.ts';
 import { forEach } from './for-each.ts';
 import type { FileJob } from './jobs.ts';
 import { say } from './output.ts';
@@ -82,12 +82,14 @@ const INSTALLS: Readonly<Record<string, () => Promise<void>>> = {
 };
 
 /** Folders of `INSTALLS`, and starters. A file that does not name its starters needs them all. */
-const needsOf = ({ file, quick }: FileJob): readonly string[] => {
+const needsOf = ({ file, quick, without }: FileJob): readonly string[] => {
   if (!hasTag(file, 'prepared')) return [];
   const folders = Object.keys(INSTALLS).filter((folder) => file.startsWith(folder));
   const named = startersNamedIn(file);
   const starters = named.length + folders.length > 0 ? named : LANGUAGES;
-  return [...folders, ...starters.filter((language) => !quick || QUICK_LANGUAGES.includes(language))];
+  const isUsed = (language: string): boolean =>
+    quick ? QUICK_LANGUAGES.includes(language) : without !== 'nightly' || !NIGHTLY_STARTERS.includes(language);
+  return [...folders, ...starters.filter(isUsed)];
 };
 
 /** Starts to build and install what these files need, two things at a time. */

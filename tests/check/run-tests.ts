@@ -42,8 +42,8 @@ const repeatedRunsIn = (folder: string): string[] =>
     });
 
 /** vitest reports the tests that a filter excludes as skipped. */
-const isSelected = ({ test, tags }: Outcome, { tests, quick, withoutFull }: TestJob): boolean =>
-  test === '' || ((tests?.includes(test) ?? true) && (!quick || tags.includes('quick')) && !(withoutFull && tags.includes('full')));
+const isSelected = ({ test, tags }: Outcome, { tests, quick, without }: TestJob): boolean =>
+  test === '' || ((tests?.includes(test) ?? true) && (!quick || tags.includes('quick')) && !(without && tags.includes(without)));
 
 let count = 0;
 
@@ -56,7 +56,7 @@ export const runTests = async (job: TestJob, { boxes, hasEngine, config, failure
   if (file !== '') words.push(file);
   if (tests) words.push('--testNamePattern', `^(${tests.map(escaped).join('|')})$`);
   if (quick) words.push('--tagsFilter', 'quick');
-  if (job.withoutFull) words.push('--tagsFilter', '!full');
+  if (job.without) words.push('--tagsFilter', `!${job.without}`);
   const env = { REDLOCK_CHAOS_OUTCOMES: report, REDLOCK_CHAOS_TEST_RUNS: runs };
   const needs = { outside: hasTag(file, 'outside'), engine: hasEngine && needsEngine(file, quick) };
   const result = await (project === 'e2e' ? boxes.run(words, env, needs) : runCommand(words, env));

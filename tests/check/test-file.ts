@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const sourceOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
 
-export const hasTag = (file: string, tag: 'alone' | 'long' | 'prepared' | 'outside' | 'docker' | 'quick'): boolean =>
+export const hasTag = (file: string, tag: 'alone' | 'long' | 'prepared' | 'outside' | 'docker' | 'quick' | 'nightly'): boolean =>
   sourceOf(file).split('\n').includes(`// @module-tag ${tag}`);
 
 /** Whether the file or one of its tests has the tag `quick`. */

@@ -1,4 +1,5 @@
 /** The tests for jest in docs/in-a-test-suite.md. jest comes from the registry. */
+// @module-tag nightly
 // @module-tag long
 // @module-tag outside
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * The README's commands, in one shell in a fresh clone, lead to the results that it shows. `./bin/check` is left out, since it runs this test.
  */
+// @module-tag nightly
 // @module-tag long
 // @module-tag outside
 import { execFile } from 'node:child_process';

@@ -10,16 +10,17 @@ const FOLDER = new URL('.', import.meta.url).pathname;
 /** A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a second is not. */
 const [HITS, ALLOWED_MISSES] = [3, 1];
 
-it.concurrent.each(CAUSES.filter(({ breach }) => !breach).map(({ name }) => name))('%s', async (cause) => {
-  const [, written = ''] = /^# npx redlock-chaos (.+)$/m.exec(readFileSync(join(FOLDER, `${cause}.yaml`), 'utf8')) ?? [];
-  const words = written.split(' ').map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
-  const misses: string[] = [];
-  for (let hits = 0; hits < HITS; ) {
-    using command = new RunningCommand([...words, '--infra', 'local', '--retries', '0']);
-    const { stdout, stderr } = await command.finished;
-    expect(command.results, stderr).toHaveLength(1);
-    if (command.results.some((result) => causeOf(result, 'any')?.name === cause)) hits += 1;
-    else misses.push(stdout);
-    expect(misses.length, misses.join('\n')).toBeLessThanOrEqual(ALLOWED_MISSES);
-  }
-});
+for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).entries())
+  it.concurrent(cause, { tags: index === 0 ? [] : ['nightly'] }, async () => {
+    const [, written = ''] = /^# npx redlock-chaos (.+)$/m.exec(readFileSync(join(FOLDER, `${cause}.yaml`), 'utf8')) ?? [];
+    const words = written.split(' ').map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
+    const misses: string[] = [];
+    for (let hits = 0; hits < HITS; ) {
+      using command = new RunningCommand([...words, '--infra', 'local', '--retries', '0']);
+      const { stdout, stderr } = await command.finished;
+      expect(command.results, stderr).toHaveLength(1);
+      if (command.results.some((result) => causeOf(result, 'any')?.name === cause)) hits += 1;
+      else misses.push(stdout);
+      expect(misses.length, misses.join('\n')).toBeLessThanOrEqual(ALLOWED_MISSES);
+    }
+  });

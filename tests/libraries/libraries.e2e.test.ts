@@ -1,4 +1,5 @@
 /** Popular lock libraries, in situations from their bug reports. `docs/libraries.md` describes the results. */
+// @module-tag nightly
 // @module-tag long
 // @module-tag prepared
 import { existsSync } from 'node:fs';

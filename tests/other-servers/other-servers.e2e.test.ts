@@ -41,7 +41,7 @@ const replicaSet = (writeConcern: string): string[] => [
   ...['--env', `MONGODB_URI=mongodb://{a},{b},{c}/?replicaSet=rs&w=${writeConcern}`],
 ];
 
-testWith('mongod')('MongoDB loses a lock that was written with w=1', async () => {
+testWith('mongod')('MongoDB loses a lock that was written with w=1', { tags: ['nightly'] }, async () => {
   const options = [...replicaSet('1'), '--trials', '5', '--until-violation', '--jobs', '1'];
   const { stderr, expectLast } = await run('last-one-standing', options, python('mongodb_lock.py'));
   expect(stderr).toMatch(/ends within 2\d s without a sign of its holder, which renews it/);
@@ -64,7 +64,7 @@ testWith('mariadbd')('MariaDB loses GET_LOCK when its turn comes, and a client t
   expectLast('each-in-turn', 'violated', /db went down at .*, and came back. Afterwards the lock was free/);
 });
 
-testWith('mariadbd')('a client of MariaDB that does not reconnect leaves in time', async () => {
+testWith('mariadbd')('a client of MariaDB that does not reconnect leaves in time', { tags: ['nightly'] }, async () => {
   const { expectLast } = await run('crash-restart', [...servers(MARIADBD, 'db'), ...ON_DB], python('mariadb_lock.py'));
   expectLast('crash-restart', 'holds', /c1's lock reported a possible loss/);
 });

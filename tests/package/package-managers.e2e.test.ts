@@ -2,6 +2,7 @@
  * The tarball that `bin/pack` makes in a new clone, installed and run by each package manager with the commands of docs/install.md. A release is
  * tested this way before it is published: REDLOCK_CHAOS_PACKAGE names its tarball.
  */
+// @module-tag nightly
 // @module-tag long
 // @module-tag outside
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** The package as npm makes it from a git address, run in an empty folder on another version of Node.js. Also npx in the project's root. */
+// @module-tag nightly
 // @module-tag long
 // @module-tag outside
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -12,7 +12,7 @@ const LARGE_IMAGES = ['zookeeper', 'consul'];
 
 expectNoLeftovers();
 
-it.for([
+const PAIRS = [
   ['crash-restart-torn', 'redlock'],
   ['clock-jump', 'single'],
   ['primary-isolated', 'sentinel'],
@@ -22,8 +22,11 @@ it.for([
   ['failover', 'postgres-lease'],
   ['failover', 'zookeeper'],
   ['failover', 'consul'],
-] as const)('%s on %s', async ([scenario, lock], { skip }) => {
-  skip(!MODES.includes('docker') || !hasServersFor(lock));
-  if (LARGE_IMAGES.includes(lock)) expect(await redlockChaos('images', 'build', lock)).toMatchObject({ code: 0 });
-  await expectPairs([pairOf(scenario, lock)], 'docker');
-});
+] as const;
+
+for (const [scenario, lock] of PAIRS)
+  it(`${scenario} on ${lock}`, { tags: LARGE_IMAGES.includes(lock) ? ['nightly'] : [] }, async ({ skip }) => {
+    skip(!MODES.includes('docker') || !hasServersFor(lock));
+    if (LARGE_IMAGES.includes(lock)) expect(await redlockChaos('images', 'build', lock)).toMatchObject({ code: 0 });
+    await expectPairs([pairOf(scenario, lock)], 'docker');
+  });

@@ -28,6 +28,7 @@ const run = async ({ words, env }: StarterLock, ...options: readonly string[]): 
 
 it.runIf(hasServer && go.there).concurrent(
   'client-go: a woken leader overlaps with its successor, and one that is cut off leaves in time',
+  { tags: ['nightly'] },
   async () => {
     const runs = await run(go, `cut-off-holder,${starterFile('kubernetes', 'woken-leader.yaml')}`, '--infra', 'local');
     expectRuns(runs, [
@@ -43,6 +44,7 @@ it.runIf(hasServer && go.there).concurrent(
 
 it.runIf(hasServer && python.there).concurrent(
   'Python: leaseTransitions as a fencing token keeps the data safe, in Docker if there is an engine',
+  { tags: ['nightly'] },
   async () => {
     const mode = MODES.includes('docker') ? 'docker' : 'local';
     if (mode === 'docker') expect(await redlockChaos('images', 'build', 'kube-apiserver')).toMatchObject({ code: 0 });
@@ -58,10 +60,14 @@ it.runIf(hasServer && python.there).concurrent('Python: a paused leader overlaps
   expectRuns(await run(python, 'pause-holder', ...LOCAL), [{ verdict: 'violated', topology: 'kubernetes' }]);
 });
 
-it.runIf(hasServer && python.there).concurrent('Python: the Lease survives a restart of the API server', async () => {
-  // The hold is a share of the lease, and must outlast the restart.
-  expectRuns(await run(python, 'crash-restart', '--ttl', '45000', '--infra', 'local'), [{ verdict: 'holds' }]);
-});
+it.runIf(hasServer && python.there).concurrent(
+  'Python: the Lease survives a restart of the API server',
+  { tags: ['nightly'] },
+  async () => {
+    // The hold is a share of the lease, and must outlast the restart.
+    expectRuns(await run(python, 'crash-restart', '--ttl', '45000', '--infra', 'local'), [{ verdict: 'holds' }]);
+  },
+);
 
 it.runIf(hasServer).concurrent('a module gets no Lease while the API server is down', async () => {
   const words = ['run', 'node-crash-majority', '--on', 'kubernetes', '--lock', './lock.mjs', ...LOCAL, ...ONCE];
@@ -70,4 +76,6 @@ it.runIf(hasServer).concurrent('a module gets no Lease while the API server is d
 });
 
 for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.kubernetes))
-  it.runIf(hasServer && python.there).concurrent(`Python: ${names}`, async () => expectRuns(await run(python, names, ...LOCAL), results));
+  it.runIf(hasServer && python.there).concurrent(`Python: ${names}`, { tags: ['nightly'] }, async () =>
+    expectRuns(await run(python, names, ...LOCAL), results),
+  );

@@ -4,6 +4,7 @@ import { dependsOnTiming } from '../../src/cli/scheduling/timed.ts';
 import { LOCKS } from '../../src/locks/built-in/catalogue.ts';
 import type { Scenario } from '../../src/model/scenario.ts';
 import type { TopologyKind } from '../../src/model/topology.ts';
+import { DETAILS } from './details.fixture.ts';
 
 export interface Pair {
   readonly scenario: Scenario;
@@ -114,3 +115,23 @@ export const groupOf = (pair: Pair): Group | undefined => {
   const story = pair.scenario.stories[pair.topology];
   return story && dependsOnTiming(story) ? 'timed' : SERVERS[pair.topology]?.group;
 };
+
+/** What a live run adds to the recorded histories, which pin the judgement of every pair. */
+const featuresOf = ({ scenario, lock, topology }: Pair): string[] => [
+  `scenario ${scenario.name}`,
+  `servers ${topology}`,
+  ...(PROMISES.includes(lock) ? [`promise ${lock}`] : []),
+  ...(scenario.name === 'failover' ? [`failover ${topology}`] : []),
+];
+
+const chooseSample = (): ReadonlySet<Pair> => {
+  const sample = new Set(PAIRS.filter((pair) => groupOf(pair) === 'mechanisms' || (isOnUsualTopology(pair) && nameOf(pair) in DETAILS)));
+  for (const pair of PAIRS) {
+    const covered = [...sample].flatMap(featuresOf);
+    if (featuresOf(pair).some((feature) => !covered.includes(feature))) sample.add(pair);
+  }
+  return sample;
+};
+
+/** The pairs of the full check: each feature once, and each pair with assertions of its own. The nightly check runs all. */
+export const SAMPLE = chooseSample();

@@ -6,7 +6,7 @@ import { ARRANGEMENTS } from '../../src/model/topology.ts';
 import { kindsOf } from '../../src/servers/kinds.ts';
 import { CUSTOM_LOCK_STORIES } from './custom-lock-stories.fixture.ts';
 import { DETAILS } from './details.fixture.ts';
-import { groupOf, MECHANISMS, nameOf, PAIRS, type Pair } from './pairs.fixture.ts';
+import { groupOf, MECHANISMS, nameOf, PAIRS, type Pair, SAMPLE } from './pairs.fixture.ts';
 
 it('runs every story on every kind of server', () => {
   const run = new Set([
@@ -15,6 +15,10 @@ it('runs every story on every kind of server', () => {
   ]);
   const all = SCENARIOS.flatMap(({ name, stories }) => Object.keys(stories).map((topology) => `${name} on ${topology}`));
   expect(all.filter((story) => !run.has(story))).toEqual([]);
+});
+
+it('leaves no file of stories empty in the full check', () => {
+  expect(new Set([...SAMPLE].map(groupOf))).toEqual(new Set(PAIRS.map(groupOf)));
 });
 
 it('names only pairs that run', () => {

@@ -10,7 +10,7 @@ import type { RunResult } from '../../src/model/verdict.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { withDrawnFaults } from '../../src/run/planning/drawn-faults.ts';
 import { DETAILS } from './details.fixture.ts';
-import { type Group, groupOf, isOnUsualTopology, nameOf, PAIRS, type Pair } from './pairs.fixture.ts';
+import { type Group, groupOf, isOnUsualTopology, nameOf, PAIRS, type Pair, SAMPLE } from './pairs.fixture.ts';
 
 /** Tests already run in parallel, and the product must not repeat an inconclusive run unseen. */
 export const ONCE = ['--jobs', '1', '--retries', '0', '--json'];
@@ -62,7 +62,8 @@ const batchesOf = (group: Group, isWanted: (pair: Pair) => boolean): readonly Ba
   const batches = new Map<string, Batch>();
   for (const pair of PAIRS.filter((one) => groupOf(one) === group && isWanted(one))) {
     // A machine may lack the servers of one mechanism, so each is a test of its own.
-    const key = group === 'mechanisms' ? nameOf(pair) : `${pair.scenario.name} ${isOnUsualTopology(pair) || pair.topology}`;
+    const key =
+      group === 'mechanisms' ? nameOf(pair) : `${pair.scenario.name} ${isOnUsualTopology(pair) || pair.topology} ${SAMPLE.has(pair)}`;
     const earlier = batches.get(key);
     batches.set(key, earlier ? [...earlier, pair] : [pair]);
   }
@@ -76,6 +77,8 @@ export const testPairs = (group: Group, isWanted: (pair: Pair) => boolean = () =
     const [first] = pairs;
     const locks = pairs.map(({ lock }) => lock);
     const title = `${first.scenario.name} on ${locks.join(', ')}${isOnUsualTopology(first) ? '' : ` (${first.topology})`}`;
-    it.runIf(locks.every(hasServersFor))(title, { concurrent: group !== 'timed' }, () => expectPairs(pairs, 'local'));
+    it.runIf(locks.every(hasServersFor))(title, { concurrent: group !== 'timed', tags: SAMPLE.has(first) ? [] : ['nightly'] }, () =>
+      expectPairs(pairs, 'local'),
+    );
   }
 };

@@ -1,4 +1,5 @@
 /** The stories on a server of an unknown kind: redis-py's lock, on a Redis that `--server` starts. */
+// @module-tag nightly
 // @module-tag long
 // @module-tag prepared
 import { it } from 'vitest';

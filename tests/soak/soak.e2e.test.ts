@@ -1,4 +1,5 @@
 /** A minute of the soak, with a fixed seed. `npm run soak` runs the whole soak with a new seed. */
+// @module-tag nightly
 // @module-tag long
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';

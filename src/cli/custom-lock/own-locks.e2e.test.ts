@@ -6,7 +6,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { MODES } from '../../servers/cluster.fixture.ts';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
-import { ownLock } from '../own-locks.fixture.ts';
+import { NIGHTLY_STARTERS, ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;
 const NOT_SAFE = { verdict: 'violated', asExpected: false } as const;
@@ -62,21 +62,29 @@ for (const mode of MODES)
     if (expected.length === 0 || (mode === 'docker' && !['python', 'module', 'postgres'].includes(language))) continue;
     const { there, words, env } = ownLock(language);
     const isQuick = mode === 'local' && QUICK.includes(`${language} on ${on}`);
-    it.runIf(there).concurrent(`${language} on ${on}, in ${mode} mode`, { tags: isQuick ? ['quick'] : [] }, async () => {
-      const scenarios = expected.map(([scenario]) => scenario).join();
-      // On a busy machine it takes a while to kill a server, and a hold must not end before that.
-      const lease = on === 'independent' ? ['--ttl', '6000'] : [];
-      using command = new RunningCommand(
-        ['run', scenarios, '--on', on, '--infra', mode, '--jobs', '1', '--retries', '0', '--json', ...lease, ...words],
-        env,
-      );
-      const { code, stdout, stderr } = await command.finished;
-      if (stdout === '') throw new Error(stderr);
-      const { runs, failure } = JSON.parse(stdout) as { runs: RunResult[]; failure?: string };
-      if (failure !== undefined) throw new Error(failure);
-      const outcomesWanted = expected.map(([, outcome]) => outcome);
-      expectRuns(runs, outcomesWanted);
-      expect(code).toBe(outcomesWanted.includes(NOT_SAFE) ? 1 : 0);
-      for (const run of runs) if (run.verdict === 'violated') expect([...new Set(classesOf(run))]).toEqual([CLASSES[run.scenario]]);
-    });
+    const isNightly =
+      mode === 'docker'
+        ? language !== 'python'
+        : NIGHTLY_STARTERS.includes(language) || LOCKS.some(([, other]) => other === `${on}-single`);
+    it.runIf(there).concurrent(
+      `${language} on ${on}, in ${mode} mode`,
+      { tags: isQuick ? ['quick'] : isNightly ? ['nightly'] : [] },
+      async () => {
+        const scenarios = expected.map(([scenario]) => scenario).join();
+        // On a busy machine it takes a while to kill a server, and a hold must not end before that.
+        const lease = on === 'independent' ? ['--ttl', '6000'] : [];
+        using command = new RunningCommand(
+          ['run', scenarios, '--on', on, '--infra', mode, '--jobs', '1', '--retries', '0', '--json', ...lease, ...words],
+          env,
+        );
+        const { code, stdout, stderr } = await command.finished;
+        if (stdout === '') throw new Error(stderr);
+        const { runs, failure } = JSON.parse(stdout) as { runs: RunResult[]; failure?: string };
+        if (failure !== undefined) throw new Error(failure);
+        const outcomesWanted = expected.map(([, outcome]) => outcome);
+        expectRuns(runs, outcomesWanted);
+        expect(code).toBe(outcomesWanted.includes(NOT_SAFE) ? 1 : 0);
+        for (const run of runs) if (run.verdict === 'violated') expect([...new Set(classesOf(run))]).toEqual([CLASSES[run.scenario]]);
+      },
+    );
   }

@@ -1,4 +1,5 @@
 /** Real libraries that promise more than a mutex, as their starters use them: every run has the verdict that `docs/which-lock.md` states. */
+// @module-tag nightly
 // @module-tag long
 // @module-tag prepared
 import { afterAll, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** net/http with redsync, judged from its requests alone. */
+// @module-tag nightly
 // @module-tag prepared
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';

@@ -1,4 +1,5 @@
 /** Spring Boot with Redisson, judged from its log. */
+// @module-tag nightly
 // @module-tag prepared
 // @module-tag long
 import { describe, expect, it } from 'vitest';
