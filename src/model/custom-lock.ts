@@ -182,7 +182,7 @@ export interface CustomLockAssignment {
   readonly copy: CopyAssignment;
   /** The file in REDLOCK_CHAOS_EVENTS. */
   readonly workLog: string;
-  /** No step counts the attempts of a waiter, so its contender may ask the servers less and less often. */
+  /** The story has only trials. They count no attempts and class no overlaps, so a contender may look less often. */
   readonly mayBackOff?: boolean;
   /** How many servers must have its key. */
   readonly quorum: number;

@@ -13,7 +13,7 @@ import { askersOf } from '../../model/scenario.ts';
 import { clockFrom, type Millis, nanos } from '../../model/time.ts';
 import { Ledger } from '../../servers/ledger.ts';
 import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
-import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
+import { hasProcessorTime, ownWaitForCpu } from '../../servers/runtime/processor-time.ts';
 import { EndedError } from '../custom/driver.ts';
 import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
@@ -71,9 +71,10 @@ const runContender = async (assignment: Assignment): Promise<void> => {
       : undefined;
   // Watching takes CPU time, and pauses before the workload do not matter.
   run.watchPauses = () => {
-    // No hold of a service passes through this process, and `stops` has the short pauses of the service itself.
-    const interval = stops && assignment.customLock?.traits?.service ? LOOK_EVERY : undefined;
-    for (const { recorder } of run.askers) recorder.watchGaps(interval);
+    // Only a scenario that directs a program needs to know exactly when a stop began.
+    const { traits, mayBackOff } = assignment.customLock ?? {};
+    const rareTicks = stops && (traits?.service || mayBackOff) ? { interval: LOOK_EVERY, waited: ownWaitForCpu } : undefined;
+    for (const { recorder } of run.askers) recorder.watchGaps(rareTicks);
     stops?.start();
   };
   const done = (): Promise<void> => {

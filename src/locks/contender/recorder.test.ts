@@ -52,14 +52,15 @@ it('takes no time before the workload for a gap', async () => {
   expect(stage.history.map(({ type }) => type)).toEqual(['started', 'enter']);
 });
 
-it('does not take its sleep between rare ticks for a gap', () => {
+it('does not take its sleep between rare ticks for a gap, but its wait for a CPU', () => {
   stage = new Stage();
   let now = 0;
   using recorder = new Recorder(stage.writer('c1'), { ...stage.clock, now: () => nanos(now) }, () => {});
-  recorder.watchGaps(100);
-  for (now of [110, 250, 1_000]) recorder.record({ type: 'started', pid: 1 });
+  recorder.watchGaps({ interval: 100, waited: () => nanos(now > 1_000 ? 60 : 0) });
+  for (now of [110, 250, 1_000, 1_090]) recorder.record({ type: 'started', pid: 1 });
   expect(stage.history.filter(({ type }) => type === 'gap')).toMatchObject([
     { from: nanos(170), to: nanos(250) },
     { from: nanos(250), to: nanos(1_000) },
+    { from: nanos(1_000), to: nanos(1_090) },
   ]);
 });

@@ -9,13 +9,23 @@ import { SHORTEST_GAP } from '../../model/tolerances.ts';
 /** A gap begins up to this long before the pause. The judge allows for half of the shortest gap. Each tick wakes the process. */
 const TICK = 0.4 * millis(SHORTEST_GAP);
 
+/** Rare ticks miss the short gaps between them, so the kernel must tell these. */
+interface Ticks {
+  readonly interval: Millis;
+  /** How long this thread has waited for a CPU so far. */
+  readonly waited: () => Nanos;
+}
+
+const USUAL_TICKS: Ticks = { interval: TICK, waited: () => 0 };
+
 export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
   readonly #wrote: () => void;
   #timer: Disposable | undefined;
   #lastTick: Nanos = Number.POSITIVE_INFINITY;
-  #interval: Nanos = nanos(TICK);
+  #ticks = USUAL_TICKS;
+  #lastWaited: Nanos = 0;
   #lastCpu: Nanos = 0;
   #ended = false;
   /** Records whether the custom lock's program is still in the critical section. Called after each gap. */
@@ -27,11 +37,12 @@ export class Recorder implements Disposable {
     this.#wrote = wrote;
   }
 
-  /** Gaps are recorded from now on. A longer `interval` misses short gaps between two ticks. */
-  watchGaps(interval: Millis = TICK): void {
+  /** Gaps are recorded from now on. */
+  watchGaps(ticks = USUAL_TICKS): void {
     if (this.#timer || this.#ended) return;
-    this.#interval = nanos(interval);
-    this.#timer = every(interval, () => this.#tick());
+    this.#ticks = ticks;
+    this.#lastWaited = ticks.waited();
+    this.#timer = every(ticks.interval, () => this.#tick());
     this.#tick();
   }
 
@@ -53,14 +64,20 @@ export class Recorder implements Disposable {
 
   /** Whether the event loop has not run for a while, so that messages handled now may be old. */
   get standsStill(): boolean {
-    return this.#clock.now() - this.#lastTick > SHORTEST_GAP;
+    return isGap(this.#delayAt(this.#clock.now(), this.#ticks.waited()));
+  }
+
+  #delayAt(now: Nanos, waited: Nanos): Nanos {
+    const elapsed = now - this.#lastTick;
+    return Math.max(elapsed - nanos(this.#ticks.interval), Math.min(waited - this.#lastWaited, elapsed - nanos(TICK)));
   }
 
   #tick(): void {
     const now = this.#clock.now();
     const used = cpu();
-    const delay = now - this.#lastTick - this.#interval;
-    if (delay + nanos(TICK) > SHORTEST_GAP) {
+    const waited = this.#ticks.waited();
+    const delay = this.#delayAt(now, waited);
+    if (isGap(delay)) {
       // The process slept until its tick was due, so a short delay does not make a gap of the whole interval.
       const from = Math.max(this.#lastTick, now - 2 * delay);
       this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
@@ -69,12 +86,15 @@ export class Recorder implements Disposable {
     }
     this.#lastTick = now;
     this.#lastCpu = used;
+    this.#lastWaited = waited;
   }
 
   [Symbol.dispose](): void {
     this.#timer?.[Symbol.dispose]();
   }
 }
+
+const isGap = (delay: Nanos): boolean => delay + nanos(TICK) > SHORTEST_GAP;
 
 /** The CPU time of this process. It distinguishes a blocked event loop from a stopped process. */
 const cpu = (): Nanos => {

@@ -17,11 +17,11 @@ export class TestbedPool implements AsyncDisposable {
     this.programStarts = new Slots(processors + 1);
   }
 
-  /** A contender's process that waits for a run, if there is one. */
+  /** A contender's process that waits for a run, if there is one. The latest has most of its code compiled. */
   take(): ChildProcess | undefined {
-    const [first] = this.#idle;
-    if (!first) return undefined;
-    const [child, forget] = first;
+    const latest = [...this.#idle].at(-1);
+    if (!latest) return undefined;
+    const [child, forget] = latest;
     forget();
     child.ref();
     return child;

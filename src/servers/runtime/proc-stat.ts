@@ -23,6 +23,8 @@ const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 
 /** The state in the content of a `stat` file, or in its beginning. */
 export const stateIn = (stat: string): string => fieldsOf(stat)[0] ?? '';
 
+export const threadCountIn = (stat: string): number => Number(fieldsOf(stat)[17]);
+
 /** The CPU time in the content of a `stat` file. */
 export const cpuIn = (stat: string): Millis =>
   TICK *

@@ -1,7 +1,7 @@
 /** The CPU time of a program's threads, and how long they waited for a CPU. See proc(5), `schedstat`. */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import type { Nanos } from '../../model/time.ts';
-import { stateIn } from './proc-stat.ts';
+import { stateIn, threadCountIn } from './proc-stat.ts';
 
 /** Totals since the thread began. */
 export interface ThreadTime {
@@ -40,46 +40,82 @@ export const descendantsOf = (pid: number): number[] =>
     .flatMap((thread) => (read(`/proc/${pid}/task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number))
     .flatMap((child) => [child, ...descendantsOf(child)]);
 
-/** Enough for `schedstat`, and for the state in `stat`. */
-const FIRST_BYTES = 128;
+const buffer = Buffer.alloc(512);
 
-/** Measures the same processes again and again. Their files stay open, since opening them takes most of the time. */
-export class ProgramMeter implements Disposable {
-  readonly #buffer = Buffer.alloc(FIRST_BYTES);
-  /** Descriptors by path. */
-  #open = new Map<string, number>();
+/** Each read from its start gives the present values. @throws if the thread has ended */
+const reread = (descriptor: number): string => buffer.toString('latin1', 0, readSync(descriptor, buffer, 0, buffer.length, 0));
 
-  measure(pids: readonly number[]): ProgramTime {
-    const unused = this.#open;
-    this.#open = new Map();
-    const threads = new Map<number, ThreadTime>();
-    for (const pid of pids)
-      for (const thread of threadsOf(pid)) {
-        const [ran, waited] = this.#read(`/proc/${pid}/task/${thread}/schedstat`, unused)?.split(' ').map(Number) ?? [];
-        if (ran !== undefined && waited !== undefined) threads.set(thread, { ran, waited });
-      }
-    const states = pids.flatMap((pid) => this.#read(`/proc/${pid}/stat`, unused) ?? []).map(stateIn);
-    for (const descriptor of unused.values()) closeSync(descriptor);
-    const living = states.filter((state) => state !== 'Z');
-    return { threads, stopped: living.length > 0 && living.every((state) => state === 'T') };
+const timeIn = (schedstat: string): ThreadTime => {
+  const [ran, waited] = schedstat.split(' ');
+  return { ran: Number(ran), waited: Number(waited) };
+};
+
+/** The open files of one process. */
+class ProcessMeter implements Disposable {
+  readonly #pid: number;
+  #stat: number | undefined;
+  /** Descriptors by thread id. */
+  readonly #threads = new Map<number, number>();
+
+  constructor(pid: number) {
+    this.#pid = pid;
   }
 
-  /** Undefined if the thread has ended. */
-  #read(file: string, unused: Map<string, number>): string | undefined {
+  /** Adds its threads to `times`. @returns its state, which is `Z` if it has ended */
+  measure(times: Map<number, ThreadTime>): string {
     try {
-      const descriptor = unused.get(file) ?? openSync(file, 'r');
-      unused.delete(file);
-      this.#open.set(file, descriptor);
-      return this.#buffer.toString('latin1', 0, readSync(descriptor, this.#buffer, 0, FIRST_BYTES, 0));
+      this.#stat ??= openSync(`/proc/${this.#pid}/stat`, 'r');
+      const stat = reread(this.#stat);
+      for (const thread of this.#threads.keys()) this.#measureThread(thread, times);
+      if (this.#threads.size !== threadCountIn(stat))
+        for (const thread of threadsOf(this.#pid)) if (!this.#threads.has(thread)) this.#measureThread(thread, times);
+      return stateIn(stat);
     } catch {
-      return undefined;
+      return 'Z';
     }
+  }
+
+  #measureThread(thread: number, times: Map<number, ThreadTime>): void {
+    let descriptor = this.#threads.get(thread);
+    try {
+      descriptor ??= openSync(`/proc/${this.#pid}/task/${thread}/schedstat`, 'r');
+      times.set(thread, timeIn(reread(descriptor)));
+      this.#threads.set(thread, descriptor);
+    } catch {
+      if (descriptor !== undefined) closeSync(descriptor);
+      this.#threads.delete(thread);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const descriptor of [this.#stat, ...this.#threads.values()]) if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
+
+/** Measures the same processes again and again. Their files stay open, since listing and opening them takes most of the time. */
+export class ProgramMeter implements Disposable {
+  readonly #meters = new Map<number, ProcessMeter>();
+
+  measure(pids: readonly number[]): ProgramTime {
+    for (const [pid, meter] of this.#meters) if (!pids.includes(pid) && this.#meters.delete(pid)) meter[Symbol.dispose]();
+    for (const pid of pids) if (!this.#meters.has(pid)) this.#meters.set(pid, new ProcessMeter(pid));
+    const threads = new Map<number, ThreadTime>();
+    const living = [...this.#meters.values()].map((meter) => meter.measure(threads)).filter((state) => state !== 'Z');
+    return { threads, stopped: living.length > 0 && living.every((state) => state === 'T') };
   }
 
   [Symbol.dispose](): void {
     this.measure([]);
   }
 }
+
+let ownSchedstat: number | undefined;
+
+/** Of this process's main thread. It needs `hasProcessorTime`. */
+export const ownWaitForCpu = (): Nanos => {
+  ownSchedstat ??= openSync(`/proc/${process.pid}/schedstat`, 'r');
+  return timeIn(reread(ownSchedstat)).waited;
+};
 
 /** Whether this system has the necessary files: only Linux does, and some kernels omit them. */
 export const hasProcessorTime = (): boolean =>

@@ -1,5 +1,5 @@
 /** A second process that runs `redlock-chaos clean` if this one is killed. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { programOf } from './package-root.ts';
@@ -10,8 +10,7 @@ import { programOf } from './package-root.ts';
  */
 const SCRIPT = 'read -r _; "$@"; sleep 2; exec "$@"';
 
-/** Dispose of it when everything has been removed. */
-export const startWatchdog = (): Disposable => {
+const spawnWatchdog = (): ChildProcess => {
   const { file, options } = programOf('bin/redlock-chaos');
   const child = spawn('/bin/sh', ['-c', SCRIPT, 'redlock-chaos-watchdog', process.execPath, ...options, file, 'clean'], {
     cwd: dirname(file),
@@ -22,5 +21,20 @@ export const startWatchdog = (): Disposable => {
   child.once('error', () => {}); // no shell, no watchdog: the next run cleans up
   child.unref();
   (child.stdin as Socket).unref();
-  return { [Symbol.dispose]: () => void child.kill('SIGKILL') };
+  return child;
+};
+
+let watchdog: ChildProcess | undefined;
+const users = new Set<Disposable>();
+
+/** Runs that go on at once share one. Dispose of it when everything has been removed. */
+export const startWatchdog = (): Disposable => {
+  if (users.size === 0) watchdog = spawnWatchdog();
+  const user: Disposable = {
+    [Symbol.dispose]() {
+      if (users.delete(user) && users.size === 0) watchdog?.kill('SIGKILL');
+    },
+  };
+  users.add(user);
+  return user;
 };

@@ -12,6 +12,8 @@ interface QueueOptions {
 const EARLY_BATCHES = 3;
 /** A batch lasts at least this many start times. */
 const SHORTEST_BATCH = 5;
+/** Batches find more and last longer than trials that run alone, so they get most of the early starts. */
+const RUNS_PER_LONE_TRIAL = 3;
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
 
@@ -21,7 +23,7 @@ export class TrialQueue {
   readonly #unbegun: Map<string, PlannedTrial>;
   readonly #failures = new Map<PlannedTrial, number>();
   #batches = 0;
-  #wasAlone = true;
+  #runs = 0;
 
   constructor(trials: readonly PlannedTrial[], options: QueueOptions) {
     this.#options = options;
@@ -33,11 +35,11 @@ export class TrialQueue {
     return this.#waiting.length === 0;
   }
 
-  /** The next trials that can share a run. Empty if none is left. Long trials must begin early, and short ones find more, so they take turns. */
+  /** The next trials that can share a run. Empty if none is left. */
   take(): PlannedTrial[] {
-    const first = this.#waiting.find(({ isAlone = false }) => isAlone !== this.#wasAlone) ?? this.#waiting[0];
+    this.#runs += 1;
+    const first = this.#waiting.find(({ isAlone = false }) => isAlone === (this.#runs % RUNS_PER_LONE_TRIAL === 0)) ?? this.#waiting[0];
     if (!first) return [];
-    this.#wasAlone = first.isAlone === true;
     const rest = this.#waiting.filter((trial) => trial !== first);
     const batch = [first];
     const batchTime = first.isAlone ? 0 : this.#nextBatchTime();
