@@ -98,7 +98,7 @@ x-zookeeper: &zookeeper
       printf '%s\n' "dataDir=$$PWD" clientPortAddress=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0} tickTime=500 initLimit=20 syncLimit=4 maxSessionTimeout=3600000 maxClientCnxns=0 admin.enableServer=false '4lw.commands.whitelist=*' "$$@" >zoo.cfg
       echo '<configuration><appender name="log" class="ch.qos.logback.core.ConsoleAppender"><encoder><pattern>%d %p %m%n</pattern></encoder></appender><root level="warn"><appender-ref ref="log"/></root></configuration>' >logback.xml
       set -- /apache-zookeeper-*/lib
-      exec java -XX:ActiveProcessorCount=2 -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:all=off -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no -Dzookeeper.forceSnapshotSync=true -Dlogback.configurationFile=logback.xml -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar:$$1/*" org.apache.zookeeper.server.quorum.QuorumPeerMain ./zoo.cfg
+      exec java -XX:ActiveProcessorCount=2 -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData -Xlog:all=off -Djava.net.preferIPv4Stack=true -Dzookeeper.forceSync=no -Dzookeeper.forceSnapshotSync=true -Dlogback.configurationFile=logback.xml -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar:$$1/*" org.apache.zookeeper.server.quorum.QuorumPeerMain ./zoo.cfg
 
 # A session may last half a second. Without `cleanup_dead_servers = false`, sessions that were created on a server end a few seconds after it
 # dies. The default metrics are fifty times as long.
