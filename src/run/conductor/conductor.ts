@@ -40,7 +40,7 @@ import { watchHarness } from './watch-harness.ts';
 const STOP_LIMIT: Millis = 5_000;
 const ANSWER_LIMIT: Millis = 5_000;
 
-export interface ConductorOptions {
+export interface ConductorOptions extends Pick<StoryContext, 'goesOn'> {
   readonly plan: RunPlan;
   readonly compose: ComposeFile;
   readonly deployment: Deployment;
@@ -164,6 +164,7 @@ export class Conductor implements Disposable {
       signal,
       progress: progress.doing,
       observationsWritten,
+      goesOn: this.#options.goesOn,
       onBypass: (error: BypassError) => this.#failure.abort(error),
     };
     // A bypass ends the command, whatever else went wrong in the story.

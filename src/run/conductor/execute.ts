@@ -50,6 +50,8 @@ export interface ExecuteOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Shared with the other runs of the command. Default: nothing is shared. */
   readonly pool?: TestbedPool;
+  /** Asked before each step, with the file of the history. If it says no, the story goes to its recovery. */
+  readonly goesOn?: ((step: string, history: string) => Promise<boolean>) | undefined;
   /** Its permission to start. Default: it waits for one. */
   readonly slot?: Disposable;
 }
@@ -59,7 +61,7 @@ export interface ExecuteOptions {
  * @throws where the run could not begin, and BypassError. Other errors are reported in the result, with their exit code.
  */
 export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<RunResult> => {
-  const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool } = options;
+  const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool, goesOn } = options;
   const { compose = readComposeFile(composePath()), onKept = (servers) => progress.say(keptInWords(servers)) } = options;
   const { deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) } } = options;
   using slot = options.slot ?? (await pool?.testbedStarts.take());
@@ -86,6 +88,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     progress,
     environment,
     pool,
+    goesOn: goesOn && ((step) => goesOn(step, folder.history)),
     onStarted: () => slot?.[Symbol.dispose](),
   });
 

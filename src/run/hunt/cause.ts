@@ -71,5 +71,5 @@ export const isReported = (cause: HuntCause, ids: ReadonlySet<string>, accepted:
 };
 
 /** The first finding of a run that shows the cause. */
-export const findingOf = (cause: HuntCause, { checks }: RunResult): Finding | undefined =>
+export const findingOf = (cause: HuntCause, { checks }: Pick<RunResult, 'checks'>): Finding | undefined =>
   checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shows(violationInWords(finding), cause));

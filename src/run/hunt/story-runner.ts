@@ -29,7 +29,7 @@ const planOwnStory: typeof planStory = (...args) => {
   }
 };
 
-export interface StoryRun {
+export interface StoryRun extends Pick<ExecuteOptions, 'goesOn'> {
   readonly story: Story;
   readonly seed: string;
   /** The name of the scenario. */
@@ -79,11 +79,13 @@ export class StoryRunner implements Disposable {
     onStep,
     mayBePartial,
     isUrgent,
+    goesOn,
   }: StoryRun): Promise<RunResult | undefined> {
     using slot = await this.#options.pool?.testbedStarts.take(isUrgent);
     if (signal.aborted) return undefined;
     const result = await execute(planOwnStory(story, { lock, topology }, seed, name), {
       ...this.#options,
+      goesOn,
       ...(slot && { slot }),
       progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },
       seed,

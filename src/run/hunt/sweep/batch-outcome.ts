@@ -56,7 +56,9 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
   const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
   const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
   const judged = ended.filter((trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)));
-  const [failed] = trials.filter((trial) => !judged.includes(trial) && !absent.includes(trial));
+  // A run that was ended for its bug has not failed in the next trial.
+  const candidates = suspicions.length > 0 && reached.length > 0 ? reached : trials;
+  const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));
   const isWarm = reached.length > 0;
   const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);
   return { isWarm, judged, absent, failed, unreached, suspicions };

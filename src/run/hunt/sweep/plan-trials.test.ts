@@ -7,6 +7,7 @@ import { huntProfileOf } from '../profile.ts';
 import { planStory } from '../story-runner.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { furtherTrials, singleFaults } from './plan-trials.ts';
+import { RunningBatch } from './running-batch.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { storyOfTrials } from './trial-story.ts';
 
@@ -126,6 +127,15 @@ describe('the queue of trials', () => {
   it('makes longer runs of a lock that starts slowly', () => {
     const shared = trials.filter(({ isAlone }) => !isAlone);
     expect(queueOf(10_000, shared).take().length).toBeGreaterThan(queueOf(1_000, shared).take().length);
+  });
+
+  it('moves the later half of a long batch to another run, but no trial that has begun', () => {
+    const [queue, batch] = [queueOf(1_000, []), new RunningBatch(trials.slice(0, 12))];
+    const begin = (index: number) => batch.begin(trials[index]?.name ?? '');
+    using _ = queue.offer(batch);
+    begin(1);
+    expect([queue.isEmpty, queue.take(), queue.isEmpty]).toEqual([false, trials.slice(7, 12), true]);
+    expect([begin(6), begin(7), batch.trials]).toEqual([true, false, trials.slice(0, 7)]);
   });
 
   it('repeats a failed trial twice', () => {

@@ -24,6 +24,7 @@ export const runBatches = async (queue: TrialQueue, { admit, signal, run, onInte
     using _ = place;
     if (!goesOn()) return;
     const trials = queue.take();
+    if (trials.length === 0) return;
     const outcome = await run(trials, () => running.size).catch(reportingTo(onInternalError));
     // Each trial gets a run of its own, so that an internal error costs only the one that causes it.
     if (!outcome && trials.length > 1) queue.separate(trials);

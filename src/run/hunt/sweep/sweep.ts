@@ -5,11 +5,12 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { checkHistory } from '../../../judge/check-history.ts';
 import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
-import { type Clock, type Millis, millis } from '../../../model/time.ts';
+import { type Clock, type Millis, millis, nanos } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { idOf, isAmong, isReported } from '../cause.ts';
+import { CAUSES, findingOf, type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import { Repeats } from '../repeats.ts';
@@ -19,6 +20,7 @@ import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
 import { type Admit, runBatches } from './run-batches.ts';
+import { RunningBatch } from './running-batch.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
@@ -47,6 +49,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
 
 const PLANS = { single: singleFaults, further: furtherTrials } as const;
 const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
+/** A batch that lasts longer is also judged before its end. */
+const FIRST_CHECK: Millis = 10_000;
 /** Repeats of a trial in which its bug must show again. */
 const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
@@ -132,14 +136,16 @@ export class Sweep {
 
   async #try(
     stage: SweepStage,
-    batch: readonly PlannedTrial[],
+    planned: readonly PlannedTrial[],
     queue: TrialQueue,
     onStep: (step: string) => void,
   ): Promise<'done' | 'overloaded'> {
     const { signal, runner } = this.#options;
-    const result = await this.#run(batch, { onStep });
+    const running = new RunningBatch(planned);
+    const offer = queue.offer(running);
+    const result = await this.#run(planned, { onStep, goesOn: this.#whileNeeded(running) }).finally(() => offer[Symbol.dispose]());
     if (!result) return 'done';
-    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch);
+    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, running.trials);
     // The program may need Sentinel's variables, although it does not use them.
     if (!isWarm) this.#isOnOneRedis = false;
     queue.giveBack(unreached, failed);
@@ -156,10 +162,32 @@ export class Sweep {
     return isWarm ? 'done' : 'overloaded';
   }
 
+  /** A batch ends when its history shows a new bug, so that the user learns of it soon, or when another run has its further trials. */
+  #whileNeeded(batch: RunningBatch<PlannedTrial>): NonNullable<StoryRun['goesOn']> {
+    const { clock } = this.#options;
+    const began = clock.now();
+    let nextCheck = nanos(FIRST_CHECK);
+    return async (step, history) => {
+      if (!batch.begin(step)) return false;
+      const elapsed = clock.now() - began;
+      const isMidway = batch.trials.slice(1, -1).some(({ name }) => name === step);
+      if (elapsed < nextCheck || !isMidway) return true;
+      // Each check reads the whole history.
+      nextCheck = 2 * elapsed;
+      const judged = await checkHistory(history);
+      return !CAUSES.some((cause) => cause.breach && findingOf(cause, judged) && this.#isNew(cause));
+    };
+  }
+
+  #isNew(cause: HuntCause): boolean {
+    const { ignored, proved = [], accepted } = this.#options;
+    return !isAmong(cause, new Set(ignored)) && !isReported(cause, new Set([...this.#known, ...proved]), accepted);
+  }
+
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
   async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
-    const { signal, seed, onFind, runner, profile, ignored, proved = [], accepted } = this.#options;
-    if (isAmong(cause, new Set(ignored)) || isReported(cause, new Set([...this.#known, ...proved]), accepted)) return true;
+    const { signal, seed, onFind, runner, profile } = this.#options;
+    if (!this.#isNew(cause)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
     const tries = profile.ownWork === undefined ? 1 : profile.hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
@@ -201,7 +229,10 @@ export class Sweep {
     return withLockOptions(storyOfTrials(trials, this.#options.profile, this.#renews), this.#options.lockOptions);
   }
 
-  #run(trials: readonly PlannedTrial[], more: Pick<StoryRun, 'name' | 'onStep' | 'isUrgent'> = {}): Promise<RunResult | undefined> {
+  #run(
+    trials: readonly PlannedTrial[],
+    more: Pick<StoryRun, 'name' | 'onStep' | 'isUrgent' | 'goesOn'> = {},
+  ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(trials, this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile);
     const { lock } = runner.subject;

@@ -1,6 +1,8 @@
 /** Deals trials to runs. More runs at once wait in parallel, and each costs the processors a start. */
+
 import type { Millis } from '../../../model/time.ts';
 import type { PlannedTrial } from './plan-trials.ts';
+import type { RunningBatch } from './running-batch.ts';
 
 interface QueueOptions {
   readonly timeOf: (trial: PlannedTrial) => Millis;
@@ -14,6 +16,8 @@ const EARLY_BATCHES = 3;
 const SHORTEST_BATCH = 5;
 /** Batches find more and last longer than trials that run alone, so they get most of the early starts. */
 const RUNS_PER_LONE_TRIAL = 3;
+/** Another run must also warm up and end, so it pays only if a batch has this much more left than the shortest one. */
+const WORTH_SPLITTING: Millis = 10_000;
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
 
@@ -22,6 +26,7 @@ export class TrialQueue {
   #waiting: PlannedTrial[];
   readonly #unbegun: Map<string, PlannedTrial>;
   readonly #failures = new Map<PlannedTrial, number>();
+  readonly #running = new Set<RunningBatch<PlannedTrial>>();
   #batches = 0;
   #runs = 0;
 
@@ -32,14 +37,28 @@ export class TrialQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.length === 0;
+    return this.#waiting.length === 0 && !this.#straggler;
+  }
+
+  /** Until the result is disposed of, a machine with room may move trials of this batch to another run. */
+  offer(batch: RunningBatch<PlannedTrial>): Disposable {
+    this.#running.add(batch);
+    return { [Symbol.dispose]: () => void this.#running.delete(batch) };
+  }
+
+  /** The running batch that will end last, if it is worth splitting. */
+  get #straggler(): RunningBatch<PlannedTrial> | undefined {
+    const least = SHORTEST_BATCH * this.#options.startTime + WORTH_SPLITTING;
+    return [...this.#running]
+      .filter(({ unbegun }) => unbegun.length > 1 && this.#timeOf(unbegun) > least)
+      .toSorted((one, other) => this.#timeOf(other.unbegun) - this.#timeOf(one.unbegun))[0];
   }
 
   /** The next trials that can share a run. Empty if none is left. */
   take(): PlannedTrial[] {
     this.#runs += 1;
     const first = this.#waiting.find(({ isAlone = false }) => isAlone === (this.#runs % RUNS_PER_LONE_TRIAL === 0)) ?? this.#waiting[0];
-    if (!first) return [];
+    if (!first) return this.#straggler?.giveUpHalf() ?? [];
     const rest = this.#waiting.filter((trial) => trial !== first);
     const batch = [first];
     const batchTime = first.isAlone ? 0 : this.#nextBatchTime();
