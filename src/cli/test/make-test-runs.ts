@@ -1,6 +1,7 @@
 /** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
 
 import { applicationOf } from '../../model/custom-lock.ts';
+import { pause } from '../../model/deadline.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
@@ -88,7 +89,8 @@ export const makeTestRuns = async (
   };
   record.expect(cells);
   const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: isFaultless(cell.plan.story) }));
-  const parts = [sweep(), scheduler.runAll(tasks)];
+  // Every trial waits for the sweep's first run, so that starts before the scenarios.
+  const parts = [sweep(), pause(0).then(() => scheduler.runAll(tasks))];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
 };

@@ -93,6 +93,11 @@ describe('the trials of a sweep', () => {
     expect(new Set(trials.map(({ name }) => name)).size).toBe(trials.length);
   });
 
+  it('begin with the requests that change the lock', () => {
+    const phases = singleFaultsOn('single').flatMap(({ trial }) => (trial.request ? trial.phase : []));
+    expect(phases.slice(0, 5)).toEqual(['acquiring', 'releasing', 'acquiring', 'releasing', 'waiting']);
+  });
+
   it('hit all independent servers, one, and a majority', () => {
     const trials = singleFaultsOn('redlock').filter(({ name }) => name.startsWith('releasing-1-late-request-lease'));
     expect(trials.map(({ trial }) => trial.nodes?.length)).toEqual([5, 1, 3]);

@@ -34,10 +34,11 @@ const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
 const CALLS = ['acquiring', 'releasing'] as const;
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
+/** These find most bugs, and most often at a request that changes the lock. */
+const LIKELIEST_FAULTS: readonly Variant[] = [{ fault: 'late-request', lasts: 'lease' }, { fault: 'close-after' }];
+
 /** With a sibling, no fault outlasts a lease: a lock object with one token cannot tell a late holder from its successor. */
-const SINGLE_FAULTS: readonly Variant[] = [
-  { fault: 'late-request', lasts: 'lease' },
-  { fault: 'close-after' },
+const OTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
   { fault: 'late-reply', phases: NOT_WAITING },
   { fault: 'late-request', lasts: 'lease', rival: 'gone', phases: ['holding'] },
@@ -303,6 +304,8 @@ const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
 
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const probed = probes(lock, profile);
+  const likeliestAt = (isWanted: (request: LearnedRequest) => boolean): PlannedTrial[] =>
+    atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return withUniqueNames([
     ...longWait(16_000, lock, profile),
@@ -313,7 +316,9 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
     ...(profile.hasPhases ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
-    ...atEachRequest(SINGLE_FAULTS, lock, profile),
+    ...likeliestAt(({ effects }) => effects.size > 0),
+    ...likeliestAt(({ effects }) => effects.size === 0),
+    ...atEachRequest(OTHER_FAULTS, lock, profile),
     ...probed.filter(({ trial }) => trial.phase !== 'holding'),
     ...outages(lock, profile),
     ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
@@ -349,7 +354,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...onServers,
     ...firstUse(lock, 'close-after'),
     ...atEachRequest(FURTHER_FAULTS, lock, profile),
-    ...atEachRequest([...SINGLE_FAULTS, ...FURTHER_FAULTS], inOtherRoles(lock), profile),
+    ...atEachRequest([...LIKELIEST_FAULTS, ...OTHER_FAULTS, ...FURTHER_FAULTS], inOtherRoles(lock), profile),
   ]);
 };
 
