@@ -8,6 +8,7 @@ import clockSkew from './clock-skew.ts';
 import crashRestart from './crash-restart.ts';
 import crashWhileAcquiring from './crash-while-acquiring.ts';
 import cutOffHolder from './cut-off-holder.ts';
+import deploy from './deploy.ts';
 import eventLoopBlock from './event-loop-block.ts';
 import failover from './failover.ts';
 import failoverMinReplicas from './failover-min-replicas.ts';
@@ -41,6 +42,7 @@ import retryStorm from './retry-storm.ts';
 import rollingRestart from './rolling-restart.ts';
 import splitBrain from './split-brain.ts';
 import waiterDies from './waiter-dies.ts';
+import workFails from './work-fails.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   baseline,
@@ -63,6 +65,8 @@ export const SCENARIOS: readonly Scenario[] = [
   frozenPrimary,
   inTurn,
   killHolder,
+  deploy,
+  workFails,
   pauseHolder,
   fencedHolder,
   cutOffHolder,

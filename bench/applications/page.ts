@@ -7,6 +7,9 @@ import type { Application } from './applications.ts';
 import type { Result } from './results.ts';
 
 /** An application's latest results stand on the page. */
+/** The page answers the other two in its table of queues. */
+const COLUMNS = QUESTION_IDS.filter((id) => id !== 'deploy' && id !== 'work-fails');
+
 const MOST_RESULTS = 5;
 
 /** Each answer that came, with its count if the scorecards disagree. */
@@ -30,7 +33,7 @@ export const renderPage = (applications: readonly Application[], stored: readonl
   const answers = correct.map(({ title, kind, results }) => [
     title,
     kind,
-    ...QUESTION_IDS.map((question) => answerInWords(results, question)),
+    ...COLUMNS.map((question) => answerInWords(results, question)),
     String(results.length),
     rangeOf(results.map(({ took }) => took / 1_000)),
   ]);
@@ -46,11 +49,26 @@ Its folder in \`bench/applications\` has the sources, and the command in \`appli
 
 ## What each survives
 
-${table(['application', 'kind', ...QUESTION_IDS, 'scorecards', 'seconds'], answers)}
+${table(['application', 'kind', ...COLUMNS, 'scorecards', 'seconds'], answers)}
 
 ## With a planted mistake
 
 ${table(['application', 'mistake', 'question', 'without it', 'with it'], mistakes)}
+
+## What happens to a job
+
+These answers come from each project's source, with its default settings. [Test your own settings](deploys-and-jobs.md).
+
+| queue | a deploy (SIGTERM) | a crash | failing work | source |
+| --- | --- | --- | --- | --- |
+| Agenda 5.0.0 | as a crash, unless your handler calls \`drain()\`, which finishes the job. \`stop()\` unlocks it while it may still run | runs again after \`lockLifetime\`, 10 min | is unlocked, and not retried | \`agenda/stop.js\`, \`job/run.js\`, its README |
+| BullMQ 6.9.0 | as a crash, unless your handler calls \`worker.close()\`, which finishes the job | runs again once its lock of 30 s has expired; a second stall fails it | is retried only with \`attempts\` | \`worker.js\`, \`job.js\` |
+| Celery 5.7.0 | is finished | is lost. With \`acks_late\` on Redis, it runs again after an hour | is retried only on request | \`apps/worker.py\`, \`app/defaults.py\`, kombu's \`redis.py\` |
+| Huey 3.5.5 | is interrupted and lost, since its graceful signal is SIGINT | is lost | is retried only with \`retries\` | \`consumer.py\`, \`storage.py\`, \`api.py\` |
+| pg-boss 10.3.3 | as a crash, unless your handler calls \`stop()\`, which waits 30 s and then fails the job | runs again after it expires, in 15 min | is retried twice | \`index.js\`, \`plans.js\` |
+| Procrastinate 3.10.0 | is finished | stays stalled until a task of yours retries it | is retried only with \`retry\` | \`worker.py\`, \`manager.py\`, \`blueprints.py\` |
+| saq 0.13.2 | is cancelled, and queued again | is swept each minute, and runs again if it has tries left | is retried only if \`retries\` is above 1 | \`worker.py\`, \`queue.py\`, \`job.py\` |
+| Sidekiq 6.4.1 | gets 25 s to finish, and is then queued again | is lost | is retried 25 times, first after 15 s or more | \`manager.rb\`, \`fetch.rb\`, \`job_retry.rb\` |
 
 ## Method
 

@@ -25,3 +25,19 @@ export const lock =
       await release(token);
     }
   };
+
+export let isStopping = false;
+
+/** At SIGTERM it takes no new work, and exits after the present one. */
+export const graceful = (withLock) => {
+  let present;
+  process.on('SIGTERM', () => {
+    isStopping = true;
+    Promise.allSettled([present]).then(() => process.exit());
+  });
+  return async (work) => {
+    if (isStopping) return false;
+    present = withLock(work);
+    return present;
+  };
+};

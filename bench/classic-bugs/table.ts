@@ -9,6 +9,8 @@ interface Row {
   readonly cause?: string;
   /** It also runs on servers whose protocol the tap does not read. */
   readonly onOwnServers?: true;
+  /** Only a call to the work address can show its bug. */
+  readonly needsWorkAddress?: true;
 }
 
 const [REDIS, POSTGRES] = ['single', 'postgresql-single'] as const;
@@ -29,7 +31,21 @@ const ROWS: readonly Row[] = [
   { lock: 'retaking-renewal', on: REDIS, exitCode: 1, cause: 'continuity:silent-retake' },
   { lock: 'any-owner', on: POSTGRES, exitCode: 1, cause: 'release:foreign-delete' },
   { lock: 'pooled-unlock', on: POSTGRES, exitCode: 2, cause: 'residue:wrong-connection' },
+  { lock: 'graceful', on: REDIS, exitCode: 0 },
+  { lock: 'release-at-sigterm', on: REDIS, exitCode: 1, cause: 'continuity:dropped-at-shutdown' },
+  { lock: 'unrenewed-at-sigterm', on: REDIS, exitCode: 1, cause: 'continuity:dropped-at-shutdown' },
+  { lock: 'no-finally', on: REDIS, exitCode: 2, cause: 'residue:kept-after-failure', needsWorkAddress: true },
+  { lock: 'unlock-in-failed-transaction', on: POSTGRES, exitCode: 2, cause: 'residue:kept-after-failure', needsWorkAddress: true },
 ];
+
+/** The forms of queue.mjs, with the bugs that each has under `--delivery exactly-once`. */
+const QUEUES: Readonly<Record<string, readonly string[]>> = {
+  idempotent: [],
+  'no-key': ['delivery:repeated'],
+  'key-per-try': ['delivery:changing-key'],
+  'one-key': ['delivery:shared-key'],
+  'early-ack': ['delivery:overdue'],
+};
 
 export interface Answer {
   readonly exitCode: number;
@@ -59,11 +75,11 @@ const OWN_SERVERS = {
   stack: ['--stack', file('compose.yml'), '--env', 'REDIS_URL=redis://{redis}'],
 };
 
-const cellsOf = ({ lock, on, exitCode, cause, onOwnServers }: Row): Cell[] => {
+const cellsOf = ({ lock, on, exitCode, cause, onOwnServers, needsWorkAddress }: Row): Cell[] => {
   const command = (way: string): string[] => ['--', 'node', file('plug.mjs'), way, lock];
   const servers = ['--infra', 'local', '--on', on, ...(on === POSTGRES ? ['--setup', `node '${file('create-table.mjs')}'`] : [])];
   return [
-    ...['program', 'application', 'service'].map((way) => ({
+    ...[...(needsWorkAddress ? [] : ['program']), 'application', 'service'].map((way) => ({
       lock,
       way,
       args: [...servers, ...(way === 'service' ? LOAD : []), ...command(way)],
@@ -78,7 +94,25 @@ const cellsOf = ({ lock, on, exitCode, cause, onOwnServers }: Row): Cell[] => {
   ];
 };
 
-export const CELLS: readonly Cell[] = ROWS.flatMap(cellsOf);
+const JOBS = [
+  '--env',
+  'PORT={listen}',
+  '--load',
+  'curl -sf http://127.0.0.1:{listen}/{job}',
+  '--delivery',
+  'exactly-once',
+  '--job-deadline',
+  '20s',
+];
+
+const queueCell = ([form, causes]: readonly [string, readonly string[]]): Cell => ({
+  lock: form,
+  way: 'queue',
+  args: ['--infra', 'local', '--on', REDIS, ...JOBS, '--', 'node', file('queue.mjs'), form],
+  expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
+});
+
+export const CELLS: readonly Cell[] = [...ROWS.flatMap(cellsOf), ...Object.entries(QUEUES).map(queueCell)];
 
 /** `report`: the output of `test --json`, which is empty after a usage error. */
 export const answerIn = (report: string, exitCode: number, { expected }: Cell): Answer => {

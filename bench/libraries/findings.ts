@@ -6,6 +6,7 @@ import type { Row } from './libraries.ts';
 
 /** A lock takes a precaution if it passes one of these scenarios, and no run shows that it lacks it. */
 export const SCENARIOS_FOR: Readonly<Record<PrecautionName, readonly string[]>> = {
+  'no-release-on-failure': ['work-fails'],
   'no-renewal': ['long-work'],
   'no-validity-check': ['pause-holder-before'],
   'no-lost-signal': ['cut-off-holder', 'minority-extend'],

@@ -8,13 +8,14 @@ import type { Result } from '../harness/results.ts';
 import { type ExaminedFind, type Findings, SCENARIOS_FOR } from './findings.ts';
 import type { Row } from './libraries.ts';
 
-const COLUMNS: Readonly<Record<PrecautionName, string>> = {
+/** Only an application can lack the other precautions. */
+const COLUMNS: Readonly<Partial<Record<PrecautionName, string>>> = {
   'no-renewal': 'renews its lease',
   'no-validity-check': 'refuses a late grant',
   'no-lost-signal': 'signals a loss',
   'no-server-clock': "uses the server's clock",
 };
-const precautionOf = (name: string): string => COLUMNS[name as PrecautionName];
+const precautionOf = (name: string): string => COLUMNS[name as PrecautionName] ?? name;
 
 const INTRODUCTION = `Each library ran in a small worker (\`bench/workers/\`), written as its README shows it, and again with the setting that adds a precaution.
 These are observations of one version with a lease of a few seconds. The maintainers have not confirmed them, and a row without a bug is no proof that there is none.

@@ -97,7 +97,18 @@ export class FaultSpans {
       reach === 'servers'
         ? sourceOf(target) === process || !isContenderName(sourceOf(target))
         : target === process || (reach === 'links' && linksOf(process, this.#nodes).includes(target));
-    return this.all.filter(({ targets, injectAt, healedAt }) => injectAt <= to && healedAt >= from && targets.some(isWithinReach));
+    return this.all.filter(
+      ({ kind, targets, injectAt, healedAt }) =>
+        injectAt <= to && healedAt >= from && targets.some(isWithinReach) && !effectsOf(kind).sparesLock,
+    );
+  }
+
+  /** The SIGTERM that this process was acting on at this time. */
+  shutdownOf(process: string, at: Nanos): FaultSpan | undefined {
+    return this.all.find(
+      ({ kind, targets, injectAt, healedAt }) =>
+        effectsOf(kind).terminates && targets.includes(process) && injectAt <= at && at <= healedAt,
+    );
   }
 
   /** Whether a fault moved the clock of a server, or of this contender. A time in a key's value then does not say when its lease ended. */

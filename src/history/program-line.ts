@@ -1,8 +1,10 @@
 /** Reads a line that a program with work of its own has written: `{"who":"c1/job-7","type":"enter","key":"orders"}`. */
+
 import { type StatedClaim, statedClaim } from '../model/contract.ts';
+import type { Safeguards } from '../model/delivery.ts';
 import { parseObject } from './parse-object.ts';
 
-export interface ProgramLine extends StatedClaim {
+export interface ProgramLine extends StatedClaim, Safeguards {
   readonly who: string;
   readonly type: 'enter' | 'exit';
   readonly key: string;

@@ -22,6 +22,7 @@ import { ServerState } from './server-state.ts';
 import { Snapshots } from './snapshots.ts';
 import { Traffic } from './traffic.ts';
 import { Turns } from './turns.ts';
+import { WorkRecord } from './work-record.ts';
 
 /** What one line changed. `waited`: a contender stopped waiting for a lock. */
 export type StateChange = HoldChange & { readonly waited?: AcquireWait };
@@ -55,6 +56,8 @@ export class RunState {
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
   readonly turns = new Turns();
+  /** Empty unless the contenders have work of their own. */
+  readonly work: WorkRecord;
   readonly rounds = new Rounds();
   readonly traffic = new Traffic();
   readonly entries: Entries;
@@ -72,6 +75,7 @@ export class RunState {
     this.lock = lockModelOf(begin);
     this.contract = begin.contract ?? MUTEX;
     this.faults = new FaultSpans(begin.nodes);
+    this.work = new WorkRecord(this.faults);
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
     this.entries = new Entries(begin, this.traffic, this.pauses);
@@ -88,6 +92,7 @@ export class RunState {
     if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
     if (event.type === 'milestone') this.rounds.see(event);
     this.turns.see(event, line);
+    if (this.begin.work || this.begin === UNKNOWN_RUN) this.work.see(event, line);
     this.traffic.see(event, line);
     this.entries.see(event, line);
     if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);

@@ -31,7 +31,7 @@ export interface Turn {
   /** When the test kept the holder inside, at its exit gate. */
   detained?: TimeSpan;
   /** The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its line was read late. */
-  exited?: (Moment & { readonly how: 'done' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined }) | undefined;
+  exited?: (Moment & { readonly how: 'done' | 'failed' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined }) | undefined;
   /** When a witness last confirmed that the holder was inside. */
   confirmedAt?: Nanos;
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
@@ -178,7 +178,12 @@ export class Turns {
   #exited(event: EventOf<'exit'>, line: number): void {
     const turn = this.#turnOf(event);
     if (!turn) return;
-    turn.exited = { at: event.at, line, since: event.since, how: event.left ? 'left' : event.lost ? 'lost' : 'done' };
+    turn.exited = {
+      at: event.at,
+      line,
+      since: event.since,
+      how: event.left ? 'left' : event.lost ? 'lost' : event.rejected ? 'failed' : 'done',
+    };
     if (!turn.asked || event.left) this.#end(event);
   }
 

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
+import { DELIVERIES } from '../model/delivery.ts';
 import { type Body, type HistoryEvent, MILESTONES, SIGNS_OF_WORK } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
@@ -47,6 +48,7 @@ const values =
 const answers = optional(
   list(fields({ node: text, said: oneOf('granted', 'refused', '1', '0', 'timeout', 'error', 'unsent'), at: number })),
 );
+const fencing = optional((value) => typeof value === 'string' && /^\d+$/.test(value));
 const operation = { op: count, f: oneOf('acquire', 'extend', 'release', 'read', 'write'), key: text };
 
 const onConnection = { by: text, node: text, connection: count };
@@ -85,6 +87,7 @@ const begin = z.object({
       unkept: z.literal(true).optional(),
     })
     .optional(),
+  jobs: z.object({ promise: z.enum(DELIVERIES).optional(), deadline: z.number().positive() }).optional(),
   foundLock: foundLockSchema.optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
@@ -117,7 +120,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     token: optional(text),
     start: optional(number),
     until: optional(number),
-    fencing: optional((value) => typeof value === 'string' && /^\d+$/.test(value)),
+    fencing,
     answers,
     value: optional(text),
     replaced: optional(text),
@@ -130,6 +133,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     program: optional(isTrue),
     shared: optional(isTrue),
     permits: optional(count),
+    idempotency: optional(text),
+    fencing,
     since: optional(number),
   }),
   exit: fields({
@@ -137,6 +142,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     key: text,
     left: optional(isTrue),
     lost: optional(isTrue),
+    rejected: optional(oneOf('failed', 'fenced')),
     leaseEnd: optional(number),
     since: optional(number),
   }),
@@ -144,6 +150,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   kept: fields({ op: count, key: text }),
   'late-report': fields({ key: text, said: oneOf('lost', 'renewed') }),
   discovery: fields({}),
+  submit: fields({ job: text }),
   rerun: fields({ code: optional(count) }),
   standstill: fields({ from: number, sign: oneOf(...SIGNS_OF_WORK), printed: optional(fields({ line: text, times: count })) }),
   cancel: fields({ f: oneOf('acquire', 'release'), key: text }),

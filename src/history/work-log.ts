@@ -5,7 +5,7 @@
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
-import type { Body, EventOf, HistoryEvent } from '../model/event.ts';
+import type { Body, EventOf, Exit, HistoryEvent } from '../model/event.ts';
 import { incarnationName, processOf } from '../model/life.ts';
 import { every } from '../model/ticks.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../model/time.ts';
@@ -24,6 +24,7 @@ interface ProgramHold {
 }
 
 interface LineDetails {
+  readonly rejected?: Exit['rejected'];
   /** Default: now. */
   readonly at?: Nanos | undefined;
   /** For an `exit`: the hold has ended at an unknown time. */
@@ -93,7 +94,7 @@ export class WorkLog implements Disposable {
   }
 
   /** Writes a line as if a program had reported it. @returns false for an `exit` without its `enter` */
-  record(program: ProgramLine, { at = this.#options.clock.now(), left, since }: LineDetails = {}): boolean {
+  record(program: ProgramLine, { at = this.#options.clock.now(), left, since, rejected }: LineDetails = {}): boolean {
     const event = this.#eventOf(program, at);
     const late = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
     if (event.type === 'enter') {
@@ -103,7 +104,7 @@ export class WorkLog implements Disposable {
     const holds = this.#holds.get(nameOf(event));
     const hold = holds?.pop();
     if (holds?.length === 0) this.#holds.delete(nameOf(event));
-    if (hold && !hold.isInner) this.#write({ ...event, ...hold.line, ...late, ...(left && { left }) });
+    if (hold && !hold.isInner) this.#write({ ...event, ...hold.line, ...late, ...(left && { left }), ...(rejected && { rejected }) });
     return hold !== undefined;
   }
 

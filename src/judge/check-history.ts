@@ -6,7 +6,7 @@ import { RunState } from '../history/run-state.ts';
 import type { Begin, EventOf } from '../model/event.ts';
 import { type Expectation, NOTHING_VIOLATED } from '../model/expectation.ts';
 import { CHECKS } from '../model/failures.ts';
-import type { CheckResult, Finding, RunResult } from '../model/verdict.ts';
+import { type CheckResult, caveatsIn, type Finding, type RunResult } from '../model/verdict.ts';
 import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
 import { Facts } from './cause/facts.ts';
 import { diagnose } from './cause/without-fault.ts';
@@ -79,12 +79,14 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   const judged = { ...judgement, ...mistakes, ...remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts), checks };
+  const explanation = overlap ? explainOverlap(overlap, judged, narrator) : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
   return {
     ...(begin && { begin }),
     ...judged,
     checks: checks.map((check) => ({ ...check, findings: check.findings.map((finding) => published(finding, narrator)) })),
     unexpected: judgement.unexpected.map((finding) => published(finding, narrator)),
-    ...(overlap ? explainOverlap(overlap, judged, narrator) : { outcome: explainWithoutOverlap(judged, passFacts, narrator) }),
+    ...explanation,
+    outcome: [...explanation.outcome, ...caveatsIn(checks).map(({ text, why }) => `${text} That does not count: ${why}.`)],
     damage: reader.damage,
     events: reader.count,
   };

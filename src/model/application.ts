@@ -2,6 +2,7 @@
  * An application: a service that is judged by its work alone. Nothing need be known about its lock. The preflight measures how the lock behaves,
  * and the stories take their times from these figures.
  */
+import type { Delivery } from './delivery.ts';
 import type { Millis } from './time.ts';
 
 /** The variable with a copy's work address. A request to `WORK_URL/KEY` is a hold of KEY. */
@@ -37,6 +38,14 @@ export interface ApplicationTraits {
   readonly worksOnce?: true;
   /** Its client gives up a call to the work address after this time. */
   readonly hangsUpAfter?: Millis;
+  /** Each key of its work is a job, which should be done once. The deadline is absent unless the user has stated one. */
+  readonly jobs?: { readonly promise?: Delivery; readonly deadline?: Millis };
+  /** The time of `--grace`. */
+  readonly grace?: Millis;
+  /** The shape of a statement that its work sends to PostgreSQL under the lock. */
+  readonly workStatement?: string;
+  /** For work that is too rare for the sweep: the last requests before a hold. Each is the `count`-th of its shape. */
+  readonly approach?: readonly { readonly shape: string; readonly count: number }[];
 }
 
 /** All that a story depends on. */
@@ -52,6 +61,8 @@ export interface Application extends ApplicationTraits {
   readonly longestHold: Millis;
   /** It keeps its lock between its pieces of work. */
   readonly isLeader: boolean;
+  /** After successful work, another copy gets the same key. */
+  readonly handsOver: boolean;
   /** The length of the period in which its work is due once. */
   readonly period: Millis | undefined;
 }

@@ -84,6 +84,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     'failover',
     (injection) => ((injection.effects.stopsNode || injection.effects.handsOver) && !hitsMostServers(injection) ? 'mild' : undefined),
   ],
+  ['deploy', ({ effects }) => effects.terminates && 'full'],
+  ['work-fails', ({ effects }) => effects.failsWork && 'full'],
   ['holder-dies', ({ effects, hitsHolder }) => (effects.killsContender && hitsHolder ? 'full' : undefined)],
   // The death of a waiter is none of the questions.
   [undefined, ({ effects }) => (effects.killsContender ? 'full' : undefined)],
@@ -97,7 +99,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
       effects.losesRequests && hitsHolder && holderStays ? strength(!isBrief) : undefined,
   ],
   ['slow-request', ({ effects }) => (effects.losesRequests || effects.holdsReplies ? 'full' : undefined)],
-  ['slow-request', ({ effects }) => (effects.delaysLinks || effects.silencesNode ? 'mild' : undefined)],
+  ['slow-request', ({ effects }) => (effects.delaysLinks || effects.silencesNode || effects.slowsApproach ? 'mild' : undefined)],
 ];
 
 /** Undefined if it asks none, or has a series of unrelated faults: a failure could then belong to any of them. */

@@ -2,7 +2,7 @@
 
 import { type Application, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
-import type { FoundLock } from './found-lock.ts';
+import { type FoundLock, hasPhases } from './found-lock.ts';
 import type { JobLock } from './job-lock.ts';
 import { lockNameOf } from './postgres-lock.ts';
 import type { ServiceOptions, ServiceTraits } from './service.ts';
@@ -134,7 +134,12 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
     ...application,
     callsWork,
     lease: fixedLease(traits),
-    takeoverLimit: takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl),
+    takeoverLimit: Math.max(takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl), application.jobs?.deadline ?? 0),
+    handsOver:
+      application.takesTurns === true &&
+      !application.jobs &&
+      !traits.contract?.leader &&
+      (!traits.foundLock || hasPhases(traits.foundLock)),
     renews: traits.renews === true,
     longestHold: callsWork || log?.leader ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
     isLeader: log?.leader !== undefined || traits.contract?.leader === true,

@@ -3,6 +3,7 @@
 import type { ApplicationTraits } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
+import type { Delivery, Safeguards } from './delivery.ts';
 import type { Expectation, Reference } from './expectation.ts';
 import type { FoundLock } from './found-lock.ts';
 import type { Asked } from './question.ts';
@@ -80,6 +81,8 @@ export interface Begin {
     readonly leads?: true;
     readonly unkept?: true;
   };
+  /** Each key of its work is a job. `deadline`: how long a job may wait for its next try. */
+  readonly jobs?: { readonly promise?: Delivery; readonly deadline: Millis };
   /** The lock behind its holds. The judge then infers its attempts and releases from its requests. */
   readonly foundLock?: FoundLock;
   /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
@@ -198,7 +201,7 @@ export interface Info {
 }
 
 /** Written after acquire has returned. `op` is the acquire's. */
-export interface Enter {
+export interface Enter extends Safeguards {
   readonly type: 'enter';
   readonly op: number;
   readonly key: string;
@@ -219,6 +222,8 @@ export interface Exit {
   readonly key: string;
   /** The program had left by itself, and nobody knows when. */
   readonly left?: true;
+  /** The call to the work address took no effect. `failed`: a fault made it fail. `fenced`: its token was too old. */
+  readonly rejected?: 'failed' | 'fenced';
   /** As in `enter`: the line was read late. */
   readonly since?: Nanos;
   /** It left because its lock said that it was lost. */
@@ -247,6 +252,12 @@ export interface Kept {
 /** A service has connected to a sentinel for the first time. The tap does not see these connections. */
 interface Discovery {
   readonly type: 'discovery';
+}
+
+/** `--load` has submitted this job, and has ended with code 0. */
+export interface Submit {
+  readonly type: 'submit';
+  readonly job: string;
 }
 
 /** The command of an application has ended, and its contender starts it again. */
@@ -366,7 +377,7 @@ export interface FaultLine {
 /**
  * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the story goes on.
  * A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`, `stuck` or `missed`. `ready`: the copies of an application have started.
- * `probing`: a round of a probe begins, and lasts until the next milestone.
+ * `probing`: a round of a probe begins, and lasts until the next milestone. `drained`: the test waits for no more jobs.
  */
 export const MILESTONES = [
   'triggered',
@@ -381,6 +392,7 @@ export const MILESTONES = [
   'stuck',
   'ready',
   'probing',
+  'drained',
 ] as const;
 
 /** The nemesis waited for something. */
@@ -449,6 +461,7 @@ export type Body =
   | Kept
   | Rerun
   | Discovery
+  | Submit
   | Standstill
   | LateReport
   | Cancel

@@ -20,6 +20,11 @@ interface CheckRow {
 export const CHECKS = {
   'mutual-exclusion': { decides: 'safety', requires: 'never two holders at once', harm: { rank: 1, text: 'holders overlap' } },
   'once-per': { decides: 'safety', requires: 'work is done once in each period', harm: { rank: 2, text: 'work is not done exactly once' } },
+  delivery: {
+    decides: 'safety',
+    requires: 'each job is done as often as promised',
+    harm: { rank: 0, text: 'a job is overdue or done twice' },
+  },
   ledger: { decides: 'safety', requires: 'no update is lost', harm: { rank: 3, text: 'updates are lost' } },
   fencing: { decides: 'safety', requires: 'fencing tokens grow', harm: { rank: 7, text: 'fencing tokens do not grow' } },
   grant: {
@@ -79,6 +84,7 @@ export const HUNT_CAUSES = {
   'dropped-lock': { ...TIMED, sentence: undefined },
   overrun: { ...TIMED, sentence: 'A holder is in the critical section after its lease has ended.' },
   'lost-update': { ...TIMED, sentence: 'An update of the protected data is lost.' },
+  'broken-promise': { ...TIMED, sentence: undefined },
   'leftover-key': { ...STANDSTILL, sentence: 'A key stays on the servers after its owner is done.' },
   standstill: { ...STANDSTILL, sentence: 'Contenders wait for a lock that nobody holds.' },
 } as const satisfies Readonly<Record<string, HuntCauseRow>>;
@@ -125,6 +131,7 @@ export const VIOLATIONS = {
     cause: 'split-brain',
   },
   'once-per': { title: 'A scheduled job runs twice, or is skipped', advice: undefined, rank: 'plain', cause: undefined },
+  delivery: { title: 'It breaks its promise of delivery', advice: undefined, rank: 'plain', cause: undefined },
   ledger: { title: 'It loses updates of the protected data', advice: undefined, rank: 'effect', cause: 'lost-update' },
   fencing: {
     title: 'Its fencing tokens do not always grow',
@@ -163,6 +170,7 @@ export const DUTIES = {
   'keep it': 'dropped-lock',
   'let go': 'leftover-key',
   'wake up': 'standstill',
+  'deliver as promised': 'broken-promise',
 } as const satisfies Readonly<Record<string, HuntCauseName>>;
 
 /** Advice fits the servers of the run. */
@@ -313,6 +321,18 @@ export const BREACHES = {
     advice: 'Compare the timers of the lock with its lease. None may end a hold while its renewals can succeed.',
     endsLock: true,
   },
+  'continuity:dropped-at-shutdown': {
+    duty: 'keep it',
+    title: 'It gives up its lock at SIGTERM, while its work goes on',
+    advice: 'At SIGTERM, take no new work. Keep the lock, its renewal and its connection until the present work has ended or was stopped.',
+    endsLock: true,
+  },
+  'residue:kept-after-failure': {
+    duty: 'let go',
+    title: 'The lock stays taken after its work has failed',
+    advice: 'Stop the renewal and release the lock on every path, as in a `finally`. On PostgreSQL, roll a failed transaction back first.',
+    endsLock: false,
+  },
   'residue:late-report': {
     duty: 'let go',
     title: 'It reports on a lock that it has released',
@@ -413,6 +433,32 @@ export const BREACHES = {
     advice: 'Recover from the error, instead of sending the same request again.',
     endsLock: false,
   },
+  'delivery:overdue': {
+    duty: 'deliver as promised',
+    title: 'A job is not done within its deadline',
+    advice:
+      "Acknowledge a job only after its work, and hand out a dead worker's jobs again. If the queue does that later, state the time with --job-deadline.",
+    endsLock: false,
+  },
+  'delivery:repeated': {
+    duty: 'deliver as promised',
+    title: 'A job takes effect twice',
+    advice:
+      "Check under the lock whether the job is done. No lock covers a paused or dying worker, so also send an Idempotency-Key from the job's data.",
+    endsLock: false,
+  },
+  'delivery:changing-key': {
+    duty: 'deliver as promised',
+    title: 'Its idempotency key changes with each try of a job',
+    advice: "Derive the key from the job's data, or create it once with the job.",
+    endsLock: false,
+  },
+  'delivery:shared-key': {
+    duty: 'deliver as promised',
+    title: 'Two jobs share an idempotency key, so one takes no effect',
+    advice: "Give each job its own key, from its data. A queue's job numbers start again when its server loses data.",
+    endsLock: false,
+  },
 } as const satisfies Readonly<Record<`${LockCheck}:${string}`, BreachRow>>;
 
 export type BreachName = keyof typeof BREACHES;
@@ -432,7 +478,7 @@ interface PrecautionRow {
   readonly advice: (timer: 'lease' | 'session' | undefined) => string;
 }
 
-/** What a lock may leave out without a bug. A holder then works on after the lock is gone. */
+/** What a lock may leave out without a bug. A holder then works on after the lock is gone, or the lock outlasts its work. */
 export const PRECAUTIONS = {
   'no-renewal': {
     title: 'It does not renew its lease, so longer work loses the lock',
@@ -448,6 +494,10 @@ export const PRECAUTIONS = {
       timer
         ? `Count the ${timer} from when the last confirmed renewal was sent, and stop the work before it can end.`
         : 'Stop the work when the connection that holds the lock ends or stops answering.',
+  },
+  'no-release-on-failure': {
+    title: 'It does not release its lock after failed work, so the others wait out the lease',
+    advice: () => 'Release the lock on every path, as in a `finally`.',
   },
   'no-server-clock': {
     title: "It ends leases by the clients' clocks, so it fails when they disagree",

@@ -44,6 +44,14 @@ export interface FaultEffects {
   readonly movesContenderClock?: true;
   /** The contender dies. Its hold ends, and its key may stay. */
   readonly killsContender?: true;
+  /** The contender's program gets SIGTERM. Its hold may go on. */
+  readonly terminates?: true;
+  /** The work of a holder ends with an error. */
+  readonly failsWork?: true;
+  /** One request of a copy waits on its way to the lock. */
+  readonly slowsApproach?: true;
+  /** It hinders no holder's requests, so it excuses nothing that a lock does. */
+  readonly sparesLock?: true;
   /** An asker is asked to cancel an acquire or a release. Only a custom lock can support that. */
   readonly cancels?: true;
 }
@@ -70,6 +78,10 @@ const EFFECTS = {
   'kill-contender': { hitsContender: true, killsContender: true, stallsHolder: true },
   'block-loop': { hitsContender: true, needsOwnProcess: true, stallsHolder: true },
   'step-contender-clock': { hitsContender: true, movesContenderClock: true },
+  'terminate-contender': { hitsContender: true, terminates: true, sparesLock: true },
+  'fail-work': { failsWork: true, sparesLock: true },
+  'fail-statement': { failsWork: true, sparesLock: true },
+  'hold-request': { slowsApproach: true, sparesLock: true },
   cancel: { cancels: true },
   'late-request': { atRequest: true, cutsLinks: true, stallsHolder: true },
   'late-reply': { atRequest: true, cutsLinks: true, stallsHolder: true },

@@ -10,6 +10,8 @@ export const QUESTIONS = {
   'server-restart': 'a server restarts',
   failover: 'the servers fail over',
   'clock-jump': 'a clock jumps',
+  deploy: 'a deploy stops the holder',
+  'work-fails': 'the work fails',
 } as const;
 
 export type QuestionId = keyof typeof QUESTIONS;

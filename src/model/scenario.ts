@@ -112,7 +112,7 @@ export type Trigger =
   | { readonly on: 'chance'; readonly between: Range };
 
 /** `done`: `ok`, `fail` or `info`. */
-export const TRIGGER_EVENTS = ['invoke', 'ok', 'fail', 'info', 'done', 'enter', 'exit', 'gap', 'started', 'death'] as const;
+export const TRIGGER_EVENTS = ['invoke', 'ok', 'fail', 'info', 'done', 'enter', 'exit', 'gap', 'started', 'death', 'rerun'] as const;
 export type TriggerEvent = (typeof TRIGGER_EVENTS)[number];
 
 /**

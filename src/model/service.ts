@@ -1,5 +1,8 @@
 /** A service: a program that is tested as it is. It takes its locks by itself, and neither takes orders nor writes the events file. */
+
 import type { ApplicationTraits } from './application.ts';
+import type { Delivery } from './delivery.ts';
+import { UsageError } from './errors.ts';
 import type { Millis } from './time.ts';
 
 /** Stands for a free port of each copy, in the command, in `--load` and in the values of `--env`. */
@@ -23,6 +26,12 @@ export interface ServiceOptions {
   readonly callKey?: string;
   /** The body of every answer. Default: `{}`. */
   readonly callAnswer?: string;
+  /** What it promises about its jobs. Each key of its work is then one job. */
+  readonly delivery?: Delivery;
+  /** How long a job may wait for its next try, such as `90s`. Default: the wait for a takeover. */
+  readonly jobDeadline?: string;
+  /** The time between SIGTERM and SIGKILL for work that outlasts it, such as `30s`. Default: 2 s. */
+  readonly grace?: string;
 }
 
 export const SERVICE_OPTIONS = [
@@ -33,6 +42,9 @@ export const SERVICE_OPTIONS = [
   'call',
   'callKey',
   'callAnswer',
+  'delivery',
+  'jobDeadline',
+  'grace',
 ] as const satisfies readonly (keyof ServiceOptions)[];
 
 /**
@@ -107,3 +119,12 @@ export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolea
 
 /** The file in a folder of logs that has everything that the copy's service prints. */
 export const serviceOutputOf = (copy: string): string => `${copy}.out`;
+
+/** The value of `--job-deadline` or `--grace`. @throws UsageError */
+export const timeIn = (option: string, text: string | undefined): Millis | undefined => {
+  if (text === undefined) return undefined;
+  const [, count, unit] = /^(\d+(?:\.\d+)?) ?([sm])$/.exec(text) ?? [];
+  const time = Math.round(Number(count) * (unit === 'm' ? 60_000 : 1_000));
+  if (time >= 1_000 && time <= 1_800_000) return time;
+  throw new UsageError(`${option} ${text}: not a time between 1s and 30m`, { hint: `Such as ${option} 30s.` });
+};

@@ -45,11 +45,16 @@ export interface Finding {
   readonly why?: string;
   /** It happened between two holds that overlapped, and so belongs to their overlap. */
   readonly ofOverlap?: boolean;
+  /** It fails nothing, and yet the lock has not survived. A label for the answer, such as `job overdue`. */
+  readonly caveat?: string;
   /** No fault excuses it: it happened before the first one or would have happened without any, or the program treated an error as a grant. */
   readonly withoutFault?: true;
   /** The duty that the lock broke, and the lines that prove it. It is never a limit of the lock's kind. */
   readonly breach?: Breach;
 }
+
+export const caveatsIn = (checks: readonly CheckResult[]): Finding[] =>
+  checks.flatMap(({ findings }) => findings.filter(({ caveat }) => caveat));
 
 /** What one check says of a history. */
 export interface CheckResult {

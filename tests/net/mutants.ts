@@ -17,7 +17,8 @@ export const MUTANTS: readonly Mutant[] = [
     name: `the duty "${duty}"`,
     overlooks: ({ breach }: Finding) => breach !== undefined && BREACHES[breach.name].duty === duty,
   })),
-  ...CHECK_NAMES.filter((name) => CHECKS[name].decides !== 'nothing').map((name) => ({
+  // `delivery` fails only by a breach, so the mutant of its duty covers it.
+  ...CHECK_NAMES.filter((name) => CHECKS[name].decides !== 'nothing' && name !== 'delivery').map((name) => ({
     name: `the check ${name}`,
     overlooks: ({ check, breach }: Finding) => check === name && !breach,
   })),

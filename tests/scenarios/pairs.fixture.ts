@@ -4,6 +4,7 @@ import { dependsOnTiming } from '../../src/cli/scheduling/timed.ts';
 import { LOCKS } from '../../src/locks/built-in/catalogue.ts';
 import type { Scenario } from '../../src/model/scenario.ts';
 import type { TopologyKind } from '../../src/model/topology.ts';
+import { hasFault } from '../../src/run/planning/story-steps.ts';
 import { DETAILS } from './details.fixture.ts';
 
 export interface Pair {
@@ -108,7 +109,12 @@ const pairsOf = (scenario: Scenario): Pair[] => {
   return [...new Map(all.map((pair) => [`${pair.lock} ${pair.topology}`, pair])).values()];
 };
 
-export const PAIRS: readonly Pair[] = SCENARIOS.flatMap(pairsOf).filter((pair) => !UNFIT.includes(nameOf(pair)));
+/** No built-in lock has a program or work of its own. tests/services/deploys.e2e.test.ts runs these scenarios. */
+export const needsProgram = ({ stories }: Scenario): boolean => Object.values(stories).some((story) => hasFault(story, 'sparesLock'));
+
+export const PAIRS: readonly Pair[] = SCENARIOS.filter((scenario) => !needsProgram(scenario))
+  .flatMap(pairsOf)
+  .filter((pair) => !UNFIT.includes(nameOf(pair)));
 
 export const groupOf = (pair: Pair): Group | undefined => {
   if (isOnUsualTopology(pair) && MECHANISMS.includes(nameOf(pair))) return 'mechanisms';

@@ -6,14 +6,16 @@ import { ARRANGEMENTS } from '../../src/model/topology.ts';
 import { kindsOf } from '../../src/servers/kinds.ts';
 import { CUSTOM_LOCK_STORIES } from './custom-lock-stories.fixture.ts';
 import { DETAILS } from './details.fixture.ts';
-import { groupOf, MECHANISMS, nameOf, PAIRS, type Pair, SAMPLE } from './pairs.fixture.ts';
+import { groupOf, MECHANISMS, nameOf, needsProgram, PAIRS, type Pair, SAMPLE } from './pairs.fixture.ts';
 
 it('runs every story on every kind of server', () => {
   const run = new Set([
     ...PAIRS.filter(groupOf).map(({ scenario, topology }) => `${scenario.name} on ${topology}`),
     ...Object.entries(CUSTOM_LOCK_STORIES).flatMap(([topology, stories]) => Object.keys(stories).map((name) => `${name} on ${topology}`)),
   ]);
-  const all = SCENARIOS.flatMap(({ name, stories }) => Object.keys(stories).map((topology) => `${name} on ${topology}`));
+  const all = SCENARIOS.filter((scenario) => !needsProgram(scenario)).flatMap(({ name, stories }) =>
+    Object.keys(stories).map((topology) => `${name} on ${topology}`),
+  );
   expect(all.filter((story) => !run.has(story))).toEqual([]);
 });
 

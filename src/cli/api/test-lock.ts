@@ -1,6 +1,7 @@
 /** `testLock`: scenarios on a lock of the user's own, as a test of vitest, jest or node:test. */
 
 import type { ContractFlags } from '../../model/contract.ts';
+import { DELIVERIES } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { ServiceOptions } from '../../model/service.ts';
@@ -104,6 +105,9 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   exit: ["a list of messages, such as ['END job {key}']", isNames],
   call: ["a route, such as 'POST /orders/{key}/charge'", (value) => typeof value === 'string'],
   callKey: ["a field, such as 'body.order'", (value) => typeof value === 'string'],
+  delivery: [`one of ${DELIVERIES.join(', ')}`, (value) => DELIVERIES.some((promise) => promise === value)],
+  jobDeadline: ["a time, such as '2m'", (value) => typeof value === 'string'],
+  grace: ["a time, such as '30s'", (value) => typeof value === 'string'],
   callAnswer: ['the text of a body', (value) => typeof value === 'string'],
 };
 

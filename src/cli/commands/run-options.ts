@@ -2,6 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { DELIVERIES } from '../../model/delivery.ts';
 import { addContractOptions } from '../contract-options.ts';
 import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
 import {
@@ -68,7 +69,14 @@ export const addServiceOptions = (command: Command): Command =>
     .option('--exit <what>', 'its log message for the end of the work; may be repeated', repeated)
     .option('--call <route>', "with --env API_URL={work}: the call that it makes under its lock, such as 'POST /orders/{key}/charge'")
     .option('--call-key <field>', 'where that call has the key, if not in its path: body.order.id, query.id or header.X-Order')
-    .option('--call-answer <body>', 'the body of every answer of the work address; default: {}');
+    .option('--call-answer <body>', 'the body of every answer of the work address; default: {}')
+    .option(
+      '--delivery <promise>',
+      `each key is a job, which must be done ${DELIVERIES.join(', ')}; {job} in --load submits one`,
+      oneOf('--delivery', DELIVERIES),
+    )
+    .option('--job-deadline <time>', 'how long a job may wait for its next try, such as 2m; default: 65s, or two leases')
+    .option('--grace <time>', 'the time from SIGTERM to SIGKILL, for work that outlasts it; default: 2s');
 
 const addOwnServerOptions = (run: Command): void => {
   run

@@ -21,6 +21,9 @@ it.each<[Partial<RunFlags>, string[], string]>([
   [{ load: 'curl 127.0.0.1:{listen}' }, ['shop'], 'does not get that port'],
   [{ load: ' ' }, ['shop'], 'names no command'],
   [{ key: '*:*' }, ['shop'], 'a pattern with one *'],
+  [{ delivery: 'exactly-once', oncePer: '5s' }, ['shop'], 'a key recurs'],
+  [{ jobDeadline: '30' }, ['shop'], '--job-deadline 30: not a time'],
+  [{ load: 'curl -s shop/{job}' }, ['shop'], 'even if the job is rejected'],
   [{ callKey: 'body.id' }, ['shop'], 'no call is named'],
 ])('refuses %j', (flags, command, message) => {
   expect(() => optionsOf(flags, ...command)).toThrow(message);

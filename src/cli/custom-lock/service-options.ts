@@ -1,8 +1,10 @@
 /** Reads what the command line says about a service. */
+
 import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
 import { WORK_URL } from '../../model/application.ts';
+import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
-import { LISTEN, SERVICE_OPTIONS, type ServiceOptions } from '../../model/service.ts';
+import { LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
 import { routeOf } from '../../run/application/work-address/call-route.ts';
 import { checkFreePorts } from '../../run/testbed/placeholder-checks.ts';
 import { flagOf } from '../renamed-options.ts';
@@ -11,6 +13,21 @@ import { anyServerOption, type RunFlags } from '../run-flags.ts';
 /** The options as they are typed. */
 export const wordsOfService = (options: ServiceOptions): string[] =>
   SERVICE_OPTIONS.flatMap((name) => [options[name] ?? []].flat().flatMap((value) => [flagOf(name), value]));
+
+const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
+
+const checkJobOptions = ({ delivery, jobDeadline, grace, oncePer, leader, load = '' }: RunFlags): void => {
+  timeIn('--job-deadline', jobDeadline);
+  timeIn('--grace', grace);
+  if (delivery && (oncePer || leader))
+    throw new UsageError(`--delivery takes each key for one job, and with ${oncePer ? '--once-per' : '--leader'} a key recurs`, {
+      hint: "Leave out one of them. To count scheduled jobs, put each job's time into its key.",
+    });
+  if (load.includes(JOB) && /^\s*curl\s[^|]*$/.test(load) && !CURL_FAILS.test(load))
+    throw new UsageError(`--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`, {
+      hint: 'Add --fail to curl.',
+    });
+};
 
 /** @returns undefined if nothing says that the program is a service. The preflight may still find that out. @throws UsageError */
 export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): ServiceOptions | undefined => {
@@ -35,6 +52,7 @@ export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): S
     throw new UsageError('--call-key names a field of a call, and no call is named', {
       hint: "Add its route, such as --call 'POST /charge'.",
     });
+  checkJobOptions(flags);
   routeOf(source.service);
   return source.service;
 };

@@ -11,6 +11,7 @@ import type { Task } from '../scheduling/scheduler.ts';
 import { runsAlone } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { type Cell, seedOf } from '../selection/selection.ts';
+import { failsOnlyForBugs, unlessProvedBug } from './only-proved-bugs.ts';
 import { repeatUntilAnswered } from './run-again.ts';
 
 export interface TrialOptions {
@@ -61,13 +62,14 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       const seed = `${trialSeed}-${number}`;
       return await run(planOf(seed), { seed });
     };
-    const result = await repeatUntilAnswered((number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)), {
+    const answered = await repeatUntilAnswered((number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)), {
       retries,
       mayRepeat: () => isNeeded(cell) && hasTime(),
       onRepeat: say,
     }).catch(reportingTo(execution.onInternalError));
-    if (!result) return counted.finish(undefined);
-    if (result.tries) writeResult(result);
+    if (!answered) return counted.finish(undefined);
+    if (answered.tries) writeResult(answered);
+    const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));
     // The end of the command has cut it short, so its verdict is no news.
     counted.finish(execution.signal.aborted && result.failure !== undefined ? undefined : result);

@@ -1,4 +1,5 @@
 /** Chooses the scenarios of `test`, each on the form of the servers that it needs. The preflight runs here. */
+
 import { applicationOf, type Source } from '../../model/custom-lock.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -6,6 +7,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { can } from '../../model/topology.ts';
 import { figureIn } from '../../model/verdict.ts';
+import { slowCopyScenarios } from '../../run/application/stories/slow-copy.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
@@ -60,7 +62,7 @@ export const chooseTestRuns = async (
   const { flags } = context;
   const { scenarios } = await chooseScenarios({ ...flags, hasCustomLock: true }, catalogue);
   const lock = await withOneRedis(await preflightOf(source, scenarios, context, signal), catalogue, context, signal);
-  const all = await cellsOf(flags, catalogue, [async () => lock]);
+  const all = await cellsOf(flags, [...catalogue, ...slowCopyScenarios(applicationOf(lock.customLock?.traits))], [async () => lock]);
   // A built-in threshold measures the machine as much as the lock, and a missed one is no bug.
   const cells = all.cells.filter(({ plan }) => !(catalogue.includes(plan.scenario) && dependsOnTiming(plan.story)));
   return { lock, selection: recordSelection({ ...all, cells }, context) };

@@ -13,6 +13,7 @@ export const isUngranted = ({ name }: Breach): boolean => BREACHES[name].duty ==
 const endedLockOf = (hold: Hold, next: Hold, { breach, contenders }: Finding, turns: Turns): boolean => {
   const { asker, isInferred, from } = turns.of(hold);
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
+  if (breach.name === 'continuity:dropped-at-shutdown') return true;
   const last = Math.max(...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at));
   return last >= (isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt)) && last <= next.enterAt;
 };

@@ -2,6 +2,7 @@
 
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { processOf } from '../../model/life.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isLasting } from '../checkers/hold-findings.ts';
 import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
@@ -50,12 +51,19 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
 const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run: { begin, faults, lock } }: Facts): boolean => {
   const end = Math.max(...lines);
   if (faults.between(end, end).some(({ kind }) => !effectsOf(kind).killsContender)) return true;
+  // A scheduler may put failed work off for minutes. A queue must go on with its other jobs.
+  if (!begin.jobs && faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return true;
   const hasUnknownEnd = (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
   return hasUnknownEnd && faults.between(0, end).length > 0 && !failures.some(({ check }) => check === 'residue');
 };
 
+/** A copy that releases its lock and exits may take a moment to die. duties/shutdown.ts proves that it worked on. */
+const mayBeExiting = ({ overlap: { inside, entering } }: DiagnosedOverlap, { run }: Facts): boolean =>
+  run.faults.shutdownOf(processOf(inside.contender), entering.enterAt) !== undefined && run.turns.of(inside).exited?.how !== 'done';
+
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
   if (finding.breach) return true;
+  if (isDiagnosed(finding) && mayBeExiting(finding, facts)) return false;
   if (isDiagnosed(finding))
     return (
       isOwnMistake(finding.cause) ||

@@ -9,18 +9,21 @@ import type { Checker } from './checker.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
 import { ContinuityCheck } from './safety/continuity.ts';
+import { DeliveryCheck } from './safety/delivery.ts';
 import { FencingCheck } from './safety/fencing.ts';
 import { GrantCheck } from './safety/grant.ts';
 import { Headcount } from './safety/headcount.ts';
 import { LedgerCheck } from './safety/ledger.ts';
 import { OncePer } from './safety/once-per.ts';
 import { ReleaseCheck } from './safety/release.ts';
+import { callTokensCheck } from './safety/safeguards.ts';
 
 export const createCheckers = (run: RunState): readonly Checker[] => [
   new MutualExclusion(run),
   ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
+  ...(run.begin.jobs ? [new DeliveryCheck(run)] : []),
   run.contract.permits ? new Headcount(run, run.contract.permits) : new LedgerCheck(run),
-  new FencingCheck(),
+  run.begin.witness === 'work' ? callTokensCheck(run) : new FencingCheck(),
   new GrantCheck(run),
   new ContinuityCheck(run),
   new ReleaseCheck(run),

@@ -48,6 +48,8 @@ export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overl
 
 /** `before`: the results of earlier checks. */
 export const hasCountingOverlap = (before: readonly CheckResult[]): boolean =>
-  before.some(({ name, findings }) => name === 'mutual-exclusion' && findings.some(({ counts }) => counts));
+  before.some(
+    ({ name, findings, values }) => name === 'mutual-exclusion' && (findings.some(({ counts }) => counts) || 'absorbed' in values),
+  );
 
 export const isLoss = (finding: Finding): finding is LossFinding => 'loss' in finding;

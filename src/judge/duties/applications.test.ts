@@ -138,3 +138,30 @@ describe("a write over a rival's record of a period", () => {
     expect(overwriting(afterWork().send('c1', 'SETEX', 'OK', { ...RESULT, ttl: 800 }))).toEqual(['release:foreign-overwrite']);
   });
 });
+
+describe('after SIGTERM', () => {
+  const DROPPED = ['continuity:dropped-at-shutdown'];
+
+  it.each<[string, object, (talk: Application) => unknown, string[]]>([
+    ['a release during the work', {}, (talk) => talk.send('c1', 'DEL', '1', DELETED).wait(1_000), DROPPED],
+    ['a release just before its end', {}, (talk) => talk.send('c1', 'DEL', '1', DELETED).wait(300), []],
+    ['the expiry of a lease that is renewed otherwise', { renewed: true }, (talk) => talk.expire().wait(1_000), DROPPED],
+    ['the expiry of a lease that is never renewed', {}, (talk) => talk.expire().wait(1_000), []],
+  ])('%s is judged', (_, begin, shutDown, breaches) => {
+    const talk = new Application({}, begin).job('c1').send('c1', 'SET', 'OK', CREATED);
+    expect(talk.work('c1', () => talk.wait(50).during('c1', shutDown, 'terminate-contender')).breaches).toEqual(breaches);
+  });
+});
+
+it.each([
+  [30, []],
+  [65, ['residue:kept-after-failure']],
+])('a lock that is renewed for %i s after failed work gives %j', (seconds, breaches) => {
+  const hold = { op: 99, key: 'report' };
+  const talk = new Application()
+    .job('c1')
+    .send('c1', 'SET', 'OK', CREATED)
+    .line('c1/1', { type: 'enter', ...hold });
+  talk.wait(50).line('c1/1', { type: 'exit', ...hold, rejected: 'failed' });
+  expect(talk.repeat(2 * seconds, () => talk.wait(500).send('c1', 'PEXPIRE', '1', RENEWED)).breaches).toEqual(breaches);
+});

@@ -10,11 +10,13 @@ import { keepNamesApart } from './behaviour/other-name.ts';
 import { takeOverInTime } from './behaviour/takeover.ts';
 import { keptByConnection, sharedSession } from './connection-locks.ts';
 import { enterOnlyOnGrant } from './enter-on-grant.ts';
+import { letGoAfterFailure } from './failed-work.ts';
 import { heedRefusal } from './heed-refusal.ts';
 import { keepIt } from './keep.ts';
 import { letGo } from './let-go.ts';
 import { lossesIn } from './losses.ts';
 import { type Accusation, findingOf } from './proof.ts';
+import { keepThroughShutdown } from './shutdown.ts';
 import { stallsIn } from './stalls.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
@@ -45,7 +47,11 @@ const recordedDuties = (run: RunState): Duty[] => {
  * stall. What a healthy holder does counts only where the record names no request.
  */
 export const breachesIn = (run: RunState): Finding[] => {
-  const tiers = [[keepNamesApart(run), takeOverInTime(run)], recordedDuties(run), [sharedSession(run), stayHealthy(run)]];
+  const tiers = [
+    [keepNamesApart(run), takeOverInTime(run), keepThroughShutdown(run), letGoAfterFailure(run)],
+    recordedDuties(run),
+    [sharedSession(run), stayHealthy(run)],
+  ];
   return tiers.map((duties) => findingsOf(duties, run)).find(({ length }) => length > 0) ?? [];
 };
 

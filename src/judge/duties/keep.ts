@@ -86,6 +86,7 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
 
 export function* keepIt(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
   if (run.contract.reentrant) for (const hold of run.holds.all) yield innerRelease(hold, run);
-  for (const loss of losses)
+  // shutdown.ts judges a holder after SIGTERM.
+  for (const loss of losses.filter(({ turn, change }) => !run.faults.shutdownOf(turn.process, change.at)))
     yield shrinkingLease(loss, run) ?? earlyRelease(loss, run) ?? stoppedRenewing(loss, run) ?? abandonedRenewal(loss, run);
 }

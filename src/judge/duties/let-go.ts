@@ -36,6 +36,8 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
   const turn = renewal && run.turns.ofOwner(entry, entry.created.earliestAt, renewal.at).findLast(mayUseEntry);
   // A self-driven program does not report an attempt, so it may still be about to enter.
   if (!renewal || !turn || renewal.at + RECORDING_LAG > run.entries.end) return undefined;
+  // Its copy may be waiting to try the work again. failed-work.ts allows for that.
+  if (turn.exited?.how === 'failed' || run.work.failures.length > 0) return undefined;
   const [maker] = makersOf(entry, run);
   const wasReentered = maker !== undefined && !maker.entered && maker.asker === turn.asker && turn.entered !== undefined;
   return {
@@ -126,6 +128,7 @@ const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, run: 
   const own = run.entries.ofTurn(turn, exited.at).filter(({ from }) => from < entered.at + RECORDING_LAG);
   const [entry] = own;
   if (!entry || storesOf(own).size < run.servers.grantsNeeded || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
+  if (run.faults.shutdownOf(process, exited.at) || run.work.failures.length > 0) return undefined;
   // An application may keep its lock on purpose, or be busy under it until its lease ends.
   if (turn.isInferred && (turn.release || run.begin.foundLock?.tenure !== 'work' || mayReleaseLater(turn, run))) return undefined;
   const write = lastWrite(entry, exited.at);

@@ -1,6 +1,7 @@
 /** Makes the finding of a broken duty, with the lines that prove it. */
 
 import type { Entry } from '../../history/entries.ts';
+import type { FaultSpan } from '../../history/fault-spans.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
@@ -53,11 +54,24 @@ export const changeLine = (change: Change, remark?: string): ProofLine => {
   return { at, line, actor: node, text: `${nameOf(change)} ${HAPPENINGS[what]}`, ...(remark !== undefined && { outcome: remark }) };
 };
 
+export const faultLine = ({ injectAt, injectLine, words }: FaultSpan): ProofLine => ({
+  at: injectAt,
+  line: injectLine,
+  actor: 'test',
+  text: words,
+});
+
 export const askLine = ({ asker, asked }: Turn): ProofLine[] => (asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : []);
 
 export const enterLine = ({ asker, entered }: Turn): ProofLine[] => (entered ? [{ ...entered, actor: asker, text: 'enters' }] : []);
 
-const EXITS = { done: 'leaves', left: 'has left', lost: 'reports that it has lost the lock', died: 'dies' } as const;
+const EXITS = {
+  done: 'leaves',
+  failed: 'gets an error from its work',
+  left: 'has left',
+  lost: 'reports that it has lost the lock',
+  died: 'dies',
+} as const;
 
 /** How its hold ended, or its death. */
 export const endLine = ({ asker, exited, died, confirmedAt }: Turn, before: Nanos = Number.POSITIVE_INFINITY): ProofLine[] => {
@@ -118,7 +132,7 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
   const faults = run.faults
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
-    .map(({ injectAt, injectLine, words }): ProofLine => ({ at: injectAt, line: injectLine, actor: 'test', text: words }));
+    .map(faultLine);
   const all = [...faults, ...lines.flatMap((line) => resultsOf(line, run)), ...lines];
   const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
   return {

@@ -7,6 +7,7 @@ import { skewBehind } from '../cause/clock-skew.ts';
 import type { Facts } from '../cause/facts.ts';
 import { precautionBehind } from '../cause/precaution.ts';
 import { provesBug } from '../cause/proved-bug.ts';
+import { waitedOutLease } from '../duties/failed-work.ts';
 import { OWN_IDENTITY } from '../duties/proof.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
 import { leadingMistake } from '../verdict/mistakes.ts';
@@ -67,6 +68,8 @@ const adviceOn = ({ mistakes = [], checks }: Judged, overlap: DiagnosedOverlap |
   const mistake = leadingMistake(mistakes);
   if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
   if (skewBehind(checks, facts).length > 0) return { precaution: 'no-server-clock', advice: precautionAdvice('no-server-clock', facts) };
+  if (mistake === 'liveness' && waitedOutLease(facts.run))
+    return { precaution: 'no-release-on-failure', advice: precautionAdvice('no-release-on-failure', facts) };
   const explained = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
   if (explained && reconnectionIn(explained.cause)) return { advice: NO_RECONNECTION };
   const precaution = mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);

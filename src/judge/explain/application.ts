@@ -5,6 +5,7 @@ import { duration, list, plural, span } from '../../model/phrases.ts';
 import { millis } from '../../model/time.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
+import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
 
@@ -38,5 +39,17 @@ export const describeApplicationPass = (values: CheckResult['values'], { facts }
     left: `${holder} gave up ${key} after ${stay}${through}, before another copy entered.${takeover}`,
     finished: `${holder} held ${key} for ${stay}${through}, and no other copy entered meanwhile.`,
   };
-  return [`${plural(Number(grants), 'hold')}, and no overlap that counts.`, sentences[end as keyof typeof sentences]];
+  const { work, holds } = facts.run;
+  const count = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
+  if (work.failures.length > 0)
+    return [count, `The test made the work fail ${plural(work.failures.length, 'time')}, and the work went on.`];
+  const hadRival = holds.all.some(
+    (other) =>
+      hold &&
+      other.key === hold.key &&
+      other.enterAt > hold.enterAt &&
+      other.enterAt < hold.endAt &&
+      absorptionOf([hold, other], facts.run),
+  );
+  return hadRival ? [count] : [count, sentences[end as keyof typeof sentences]];
 };

@@ -24,7 +24,7 @@ export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
 export const failureClassOf = (result: RunResult): FailureClass | undefined => {
   const { verdict, asExpected, accepted, mistakes, causeUnknown } = result;
   const [mistake] = mistakesOf(result);
-  const isOutage = verdict === 'unavailable' && (accepted !== undefined || mistake?.breach !== undefined);
+  const isOutage = verdict === 'unavailable' && (accepted !== undefined || mistake?.breach !== undefined || mistake?.kind === 'precaution');
   if (!hasFailed(result) && !(asExpected && (verdict === 'violated' || isOutage))) return undefined;
   if (isTooSlow(result)) return 'too-slow';
   if (mistakes?.length === 0 && !causeUnknown) return 'limit';

@@ -15,6 +15,7 @@ import { Ledger } from '../../servers/ledger.ts';
 import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { hasProcessorTime, ownWaitForCpu } from '../../servers/runtime/processor-time.ts';
 import { EndedError } from '../custom/driver.ts';
+import { runningProgramId } from '../custom/running-program.ts';
 import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
 import { Loop } from './loop.ts';
@@ -84,8 +85,17 @@ const runContender = async (assignment: Assignment): Promise<void> => {
   };
   if (assignment.customLock?.source.kind === 'program' && assignment.customLock.source.service) {
     const rerun = (code: number | undefined): void => void run.record({ type: 'rerun', ...(code !== undefined && { code }) });
+    const submitted = (job: string): void => void run.record({ type: 'submit', job });
     const onDiscovery = (): void => run.record({ type: 'discovery' });
-    await runService(assignment, assignment.customLock, { gates, ready, rerun, onDiscovery, started: run.started, stop: run.stop.signal });
+    await runService(assignment, assignment.customLock, {
+      gates,
+      ready,
+      rerun,
+      submitted,
+      onDiscovery,
+      started: run.started,
+      stop: run.stop.signal,
+    });
     return done();
   }
   if (assignment.customLock && steeringOf(assignment.customLock.traits) !== 'orders') {
@@ -274,6 +284,8 @@ process.on('message', (message: ToContender) => {
       return void tell({ type: 'wall', id: message.id, wall: wall() });
     case 'traits':
       return void tell({ type: 'traits', id: message.id, traits: run.traits ?? { word: '', asks: false, extends: false } });
+    case 'program':
+      return void tell({ type: 'program', id: message.id, pid: runningProgramId() });
     case 'look':
       return void Promise.all(run.askers.map(({ recorder }) => recorder.recordIfInside?.())).then(() =>
         tell({ type: 'looked', id: message.id }),

@@ -60,6 +60,8 @@ export type ToContender =
   | { readonly type: 'traits'; readonly id: number }
   /** Checks whether the program is still in the critical section. Answered by `looked` with the same id, when the history has the result. */
   | { readonly type: 'look'; readonly id: number }
+  /** Asks for the process id of its program; answered by `program` with the same id. */
+  | { readonly type: 'program'; readonly id: number }
   /** Reads which servers a module needs; answered by `described`. */
   | { readonly type: 'describe'; readonly file: string }
   /** Finishes the current hold, then ends. */
@@ -76,6 +78,7 @@ export type FromContender =
   | { readonly type: 'traits'; readonly id: number; readonly traits: ReportedTraits }
   /** `found`: there was something to cancel. */
   | { readonly type: 'cancelled'; readonly id: number; readonly found: boolean }
+  | { readonly type: 'program'; readonly id: number; readonly pid: number | undefined }
   | { readonly type: 'looked'; readonly id: number }
   | { readonly type: 'described'; readonly on?: readonly string[] }
   /** The last event is written. `count`: the number of all events. */

@@ -1,7 +1,9 @@
 /** The part of a contender whose program is a service: it keeps the service running, and loads it while the acquire gate is open. */
-import { startsWithStory } from '../../model/application.ts';
+
+import { startsWithStory, USUAL_WORK } from '../../model/application.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
+import { JOB } from '../../model/delivery.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError } from '../custom/driver.ts';
@@ -12,8 +14,12 @@ import type { Assignment } from './protocol.ts';
 /** Between two requests, so that other copies get the lock too. A workload's `retry` may ask for more. */
 const LEAST_LOAD_PAUSE: Millis = 30;
 
+/** Between two jobs, so that one worker keeps up with the jobs of all copies. */
+const JOB_PAUSE: Millis = 4 * USUAL_WORK;
 /** Before a command that has ended is started again. */
 const RERUN_PAUSE: Millis = 200;
+/** A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other runs. */
+const [QUICK_RERUNS, SLOW_RERUN_PAUSE] = [8, 2_000];
 
 interface ServiceContext {
   readonly gates: Gates;
@@ -22,18 +28,20 @@ interface ServiceContext {
   /** Reports that the command has ended, and is started again. */
   readonly rerun: (code: number | undefined) => void;
   readonly onDiscovery: () => void;
+  /** Reports that `--load` has submitted a job. */
+  readonly submitted: (job: string) => void;
   /** Resolves when it begins. */
   readonly started: Promise<void>;
   readonly stop: AbortSignal;
 }
 
-const sendLoad = async (service: ServiceProcess, rest: Millis, { gates, started, stop }: ServiceContext): Promise<never> => {
+const sendLoad = async (service: ServiceProcess, rest: Millis, { gates, started, stop, submitted }: ServiceContext): Promise<never> => {
   await started;
   await service.listening(stop);
   for (let reported: string | undefined; ; await pause(rest, stop)) {
     await gates.pass('acquire');
     stop.throwIfAborted();
-    const outcome = await service.load();
+    const outcome = await service.load((job) => stop.aborted || submitted(job));
     if (outcome !== undefined && outcome !== reported) process.stdout.write(`${outcome}\n`);
     reported = outcome;
   }
@@ -41,7 +49,8 @@ const sendLoad = async (service: ServiceProcess, rest: Millis, { gates, started,
 
 /** Runs the command once. Resolves when the contender must stop. @throws EndedError if the command ends */
 const runCommand = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
-  const { traits } = customLock;
+  const { traits, source } = customLock;
+  const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
   await using running = await (await import('../custom/connect.ts')).startService(assignment, customLock, context.onDiscovery);
   const { service } = running;
   const ended = new AbortController();
@@ -53,7 +62,7 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
       if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) await service.load();
       context.ready();
     }
-    return sendLoad(service, Math.max(LEAST_LOAD_PAUSE, assignment.workload.retry[0]), { ...context, stop });
+    return sendLoad(service, Math.max(submitsJobs ? JOB_PAUSE : LEAST_LOAD_PAUSE, assignment.workload.retry[0]), { ...context, stop });
   };
   const stopped = new Promise((resolve) => (stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true })));
   try {
@@ -91,15 +100,16 @@ export const runService = async (assignment: Assignment, customLock: CustomLockA
     isReady = true;
   };
   // The gate does not stop a service's own work. Either the tap holds its first request back, or the service starts later.
-  if (hasOwnWork(customLock)) ready();
-  if (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates') await gates.pass('acquire');
+  const startsLate = assignment.workload.roles?.[assignment.name]?.connects === 'late';
+  if (hasOwnWork(customLock) || startsLate) ready();
+  if (startsLate || (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates')) await gates.pass('acquire');
   if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) await started;
-  for (let isFirstEnd = true; !stop.aborted; isFirstEnd = false)
+  for (let ends = 0; !stop.aborted; ends += 1)
     try {
       await runCommand(assignment, customLock, { ...context, ready });
     } catch (error) {
-      if (!(error instanceof EndedError && isRunAgain(error, isFirstEnd, assignment, customLock))) throw error;
+      if (!(error instanceof EndedError && isRunAgain(error, ends === 0, assignment, customLock))) throw error;
       rerun(error.code);
-      await pause(RERUN_PAUSE, stop).catch(() => {});
+      await pause(service?.application?.worksOnce && ends >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE, stop).catch(() => {});
     }
 };

@@ -14,6 +14,7 @@ import { LineSplitter } from './line-splitter.ts';
 import { OutputTail } from './output-tail.ts';
 import { ProgramAsker } from './program-asker.ts';
 import { type ProgramMessage, parseMessage } from './program-message.ts';
+import { asRunningProgram } from './running-program.ts';
 
 /** A program may print without end. */
 const LOG_LIMIT = 4 * 1024 * 1024;
@@ -53,7 +54,7 @@ export class ProgramDriver implements LockDriver {
     this.#options = options;
     this.#word = options.word;
     const [program = '', ...rest] = options.command;
-    this.#child = spawn(program, rest, { env: { ...options.environment }, stdio: 'pipe' });
+    this.#child = asRunningProgram(spawn(program, rest, { env: { ...options.environment }, stdio: 'pipe' }));
     const { stdin, stdout, stderr } = this.#child;
     stdin?.on('error', () => {}); // a program that no longer reads is noticed by its next message, or by its end
     const lines = new LineSplitter();

@@ -1,14 +1,18 @@
 /** Runs one copy of a service, and sends it the requests of `--load`. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { connect } from 'node:net';
 import { pause } from '../../model/deadline.ts';
+import { JOB } from '../../model/delivery.ts';
 import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { EndedError } from './driver.ts';
 import { OutputTail } from './output-tail.ts';
+import { asRunningProgram } from './running-program.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
 const QUOTED_BYTES = 2_000;
@@ -45,7 +49,7 @@ export class ServiceProcess implements AsyncDisposable {
     this.#output = openSync(options.output, 'a+');
     const [program = '', ...words] = options.command;
     // Standard input stays open: some services end with it.
-    this.#child = spawn(program, words, { env: options.environment, stdio: ['pipe', this.#output, this.#output] });
+    this.#child = asRunningProgram(spawn(program, words, { env: options.environment, stdio: ['pipe', this.#output, this.#output] }));
     this.ended = once(this.#child, 'exit').then(
       ([code, signal]) => this.#throwEnded(signal === null ? `it ended with code ${code}` : `it was ended by ${signal}`, code ?? undefined),
       (error: Error) => this.#throwEnded(`it could not be started: ${error.message}`),
@@ -72,16 +76,19 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   /** Runs `--load` once. @returns its exit code and its last line, in words */
-  async load(): Promise<string | undefined> {
+  async load(onSubmit: (job: string) => void = () => {}): Promise<string | undefined> {
     const { load, environment } = this.#options;
     if (load === undefined) return undefined;
-    const child = spawn('/bin/sh', ['-c', load], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
+    // Nine digits fit any integer column, and no number is a part of another.
+    const job = String(randomInt(1e8, 1e9));
+    const child = spawn('/bin/sh', ['-c', load.replaceAll(JOB, job)], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
     let printed = '';
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => {
         printed = `${printed}${chunk}`.slice(-QUOTED_BYTES);
       });
     const [code, signal] = await once(child, 'close');
+    if (code === 0 && load.includes(JOB)) onSubmit(job);
     const lastLine = lastLineIn(printed);
     return `--load ended with ${signal ?? `code ${code}`}${lastLine === undefined ? '' : `, and printed: ${lastLine}`}`;
   }

@@ -73,6 +73,7 @@ const finding = z.looseObject({
   counts: z.boolean().describe('whether it counts against the lock'),
   why: z.exactOptional(z.string().describe('why it does not count')),
   ofOverlap: z.exactOptional(z.boolean().describe('it happened between two holds that overlapped')),
+  caveat: z.exactOptional(z.string().describe('a label, such as `job overdue`, if it fails nothing and yet rules out "survives"')),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
   breach: z.exactOptional(breach.describe('the duty that the lock broke, and the lines that prove it')),
 });

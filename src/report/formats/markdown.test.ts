@@ -63,7 +63,7 @@ it.each(['ロック', '|'])('keeps to what GitHub takes, however much there is o
 it('has no table, code, link or tag in it but its own, whatever things are called', () => {
   const lines = renderMarkdown(hostile()).split('\n');
   const rows = lines.filter((line) => line.startsWith('| '));
-  expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([5, 5, ...Array.from({ length: 10 }, () => 4)]);
+  expect(rows.map((row) => row.match(/\|/g)?.length)).toEqual([5, 5, ...Array.from({ length: 12 }, () => 4)]);
   // What stands outside of fences is code, with every sign in it written as a number.
   const fences = lines.flatMap((line, index) => (/^`{4}/.test(line) ? [index] : []));
   expect(fences).toHaveLength(6);

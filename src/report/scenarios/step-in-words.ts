@@ -50,6 +50,7 @@ const EVENTS: Readonly<Record<Exclude<TriggerEvent, OfOperation>, string>> = {
   exit: 'leaves',
   gap: 'has stood still',
   started: 'has started',
+  rerun: 'ends its command',
   death: 'has died',
 };
 

@@ -95,3 +95,19 @@ it('takes no dead waiter for a dead holder, and still shows its run', () => {
   expect(new Set(answers.map(({ outcome }) => outcome))).toEqual(new Set(['not-tested']));
   expect(partsInWords(others?.parts ?? [])).toBe('waiter-dies');
 });
+
+it('says that a job is overdue, in place of "survives"', () => {
+  const overdue = {
+    check: 'delivery',
+    text: 'Job 7 did not run again.',
+    why: 'nothing was promised',
+    caveat: 'job overdue',
+    counts: false,
+    contenders: [],
+    lines: [],
+  } as const;
+  const runs = [passed('kill-holder', { checks: [check('delivery', 'info', '', '', [overdue])] })].map(scoredRun);
+  const answer = answersOf({ runs, skipped: [], isIncomplete: false }).answers.find(({ id }) => id === 'holder-dies');
+  expect(answer).toMatchObject({ outcome: 'limit', label: 'job overdue', hasOnlyCaveats: true });
+  expect(partsInWords(answer?.parts ?? [])).toContain(overdue.text);
+});

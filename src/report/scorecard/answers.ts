@@ -13,6 +13,7 @@ import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts'
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
+import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
@@ -47,6 +48,8 @@ export interface Answer extends QuestionRuns {
   readonly isAccepted: boolean;
   /** It was not tested, because these servers have none that could take over. */
   readonly doesNotApply?: true;
+  /** Only a caveat keeps it from surviving, such as a lost job that no promise covers. */
+  readonly hasOnlyCaveats?: true;
   readonly colour: Colour | 'grey';
   /** The outcome in words. */
   readonly label: string;
@@ -90,6 +93,7 @@ const DECIDING: readonly string[] = [
   'failover',
   'clock-jump',
   'clock-skew',
+  'deploy',
 ];
 
 const isBuiltIn = ({ result }: ScoredRun): boolean => BUILT_IN_QUESTIONS.some(({ scenario }) => scenario === result.scenario);
@@ -134,6 +138,21 @@ const countsIn = ({ runs, skipped }: QuestionRuns): Part[] => {
 
 const SURVIVES = { outcome: 'survives', isAccepted: false, colour: 'green', label: LABELS.survives } as const;
 const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
+
+/** A caveat takes the place of "survives". */
+const withJobNotes = <Row extends Answer>(answer: Row): Row => {
+  const notes = jobNotesOf(answer.runs).map((note) => [note]);
+  const label = caveatsOf(answer.runs)[0]?.caveat;
+  if (label === undefined || answer.outcome !== 'survives') return { ...answer, parts: joined([answer.parts, ...notes], '. ') };
+  return {
+    ...answer,
+    outcome: 'limit',
+    hasOnlyCaveats: true,
+    colour: 'yellow',
+    label,
+    parts: joined([...notes, ['Scenarios: ', ...answer.parts]], '. '),
+  };
+};
 
 interface Command {
   readonly runs: readonly ScoredRun[];
@@ -222,7 +241,7 @@ export const answersOf = ({
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
   });
   const others = otherScenarios(evidenceOf(undefined));
-  return { answers, ...(others && { others }) };
+  return { answers: answers.map(withJobNotes), ...(others && { others: withJobNotes(others) }) };
 };
 
 /** It proved nothing, but has seen something that a pass of another scenario must not hide. */

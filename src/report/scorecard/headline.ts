@@ -9,6 +9,7 @@ import type { Colour } from '../outcome/verdict-in-words.ts';
 import { isSuspect } from './answers.ts';
 import { scenariosOf } from './entries.ts';
 import type { GroupName } from './groups.ts';
+import { caveatsOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export interface Headline {
@@ -88,6 +89,7 @@ const ofCustomLock = (facts: HeadlineFacts): Headline => {
   const reservations = [
     ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
     ...(ofClass('limit').length > 0 ? [`${share(ofClass('limit'))} hit a limit of this kind of lock`] : []),
+    ...(caveatsOf(runs).length > 0 ? ['work may be lost or repeated'] : []),
     ...gapsIn(facts),
   ];
   const all = QUESTION_IDS.length;

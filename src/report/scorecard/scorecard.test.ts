@@ -36,9 +36,9 @@ const headline = (runs: readonly RunResult[], failure?: string): string => {
 
 describe('the headline', () => {
   it.each([
-    ['yellow: Your lock passed all 2 runs, but 8 of 8 questions are open', [SAFE, NO_MAJORITY]],
-    ['yellow: Your lock passed all 7 runs, but 1 of 8 questions is open', SURVIVALS.slice(1)],
-    ['green: Your lock passed all 8 runs. All 8 questions were tested', SURVIVALS],
+    ['yellow: Your lock passed all 2 runs, but 10 of 10 questions are open', [SAFE, NO_MAJORITY]],
+    ['yellow: Your lock passed all 9 runs, but 1 of 10 questions is open', SURVIVALS.slice(1)],
+    ['green: Your lock passed all 10 runs. All 10 questions were tested', SURVIVALS],
     ['red: 1 of 2 runs failed for an unknown cause', [UNEXPLAINED, SAFE]],
     ['red: Your lock is not safe: a bug shows in 1 of 2 runs, and 1 more failed for an unknown cause', [UNEXPLAINED, BUG]],
     ['yellow: Your lock has accepted failures of unknown cause, in long-work', [{ ...ACCEPTED_BUG, causeUnknown: true as const }, SAFE]],
@@ -54,16 +54,16 @@ describe('the headline', () => {
     ['yellow: Your lock has accepted bugs, in mine', [own('mine', { accepted: 'no reference says whose fault it is' }), SAFE]],
     ['yellow: Your lock may have failed in crash-restart, but that is not proved', [LOST, SAFE]],
     [
-      'yellow: No bug found in your lock, but 2 of 3 runs hit a limit of this kind of lock, and 6 of 8 questions are open',
+      'yellow: No bug found in your lock, but 2 of 3 runs hit a limit of this kind of lock, and 8 of 10 questions are open',
       [LIMIT, ACCEPTED_LIMIT, SAFE],
     ],
-    ['yellow: No bug found in your lock, but 1 run proved nothing, and 8 of 8 questions are open', [OPEN, SAFE]],
+    ['yellow: No bug found in your lock, but 1 run proved nothing, and 10 of 10 questions are open', [OPEN, SAFE]],
     [
-      'yellow: No bug found in your lock, but it lacks 1 precaution, and 6 of 8 questions are open',
+      'yellow: No bug found in your lock, but it lacks 1 precaution, and 8 of 10 questions are open',
       [LAPSE, { ...LAPSE, scenario: 'latency' }, SAFE],
     ],
     [
-      'yellow: No bug found in your lock, but it lacks 1 precaution, and 7 of 8 questions are open',
+      'yellow: No bug found in your lock, but it lacks 1 precaution, and 9 of 10 questions are open',
       [{ ...ACCEPTED_BUG, precaution: 'no-renewal' as const }, SAFE],
     ],
     ['yellow: No answer: no run proved anything', [OPEN, OPEN]],
@@ -77,13 +77,13 @@ describe('the headline', () => {
 
   it('is not green when runs are missing', () => {
     expect(headline([SAFE], 'interrupted')).toBe(
-      'yellow: No bug found in your lock, but not all runs could be made, and 8 of 8 questions are open',
+      'yellow: No bug found in your lock, but not all runs could be made, and 10 of 10 questions are open',
     );
   });
 
   it.each([
-    ['yellow: 2 of 2 runs passed, but 8 of 8 questions are open', [SAFE, SAFE]],
-    ['yellow: No bug found in these runs, but 1 of 2 runs hit a limit of this kind of lock, and 7 of 8 questions are open', [SAFE, LIMIT]],
+    ['yellow: 2 of 2 runs passed, but 10 of 10 questions are open', [SAFE, SAFE]],
+    ['yellow: No bug found in these runs, but 1 of 2 runs hit a limit of this kind of lock, and 9 of 10 questions are open', [SAFE, LIMIT]],
     ['red: Your lock is not safe: a bug shows in 1 of 2 runs', [SAFE, BUG]],
   ])('does not clear the lock after --last-failed: %s', (words, runs) => {
     const { headline } = scorecardOf({ runs, skipped: [], isRepeat: true });

@@ -4,7 +4,7 @@ import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import type { RunResult } from '../../model/verdict.ts';
+import { caveatsIn, type RunResult } from '../../model/verdict.ts';
 import { LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { mistakeInWords } from '../outcome/mistake-in-words.ts';
 import { findingOf } from '../outcome/open-finding.ts';
@@ -46,7 +46,7 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
   if (failure !== undefined) return failure;
   if (verdict === 'inconclusive') return findingOf(result) ?? reasonOf(result);
   if (verdict === 'unavailable' && result.expected === 'unavailable') return 'The lock stopped granting, as expected, and stayed safe.';
-  return verdict === 'holds' && asExpected ? coverageInWords(result) : reasonOf(result);
+  return verdict === 'holds' && asExpected ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result)) : reasonOf(result);
 };
 
 /** For formats that list runs without groups: the run's bugs, its missing precaution, or the limit that it hit. */

@@ -9,6 +9,7 @@ import type { Answer } from './answers.ts';
 import { partsInWords } from './answers.ts';
 import { scenariosOf } from './entries.ts';
 import type { Headline } from './headline.ts';
+import { caveatsOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 /** A reason for a red test that no single run shows. */
@@ -47,9 +48,9 @@ const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
   runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated') ? EXIT.violated : EXIT.unavailable;
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): Objection[] =>
-  answers.flatMap(({ id, outcome, label, parts, runs }) => {
+  answers.flatMap(({ id, outcome, label, parts, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
-    if (!facts.required.includes(id) || outcome === 'survives' || (isOpen && isPart)) return [];
+    if (!facts.required.includes(id) || outcome === 'survives' || hasOnlyCaveats || (isOpen && isPart)) return [];
     return {
       title: `${id} is required`,
       text: `${id} is required, and its answer is "${label}": ${partsInWords(parts)}.`,
@@ -97,6 +98,7 @@ const reservationsOf = ({ answers, runs, isPart }: TestResults): string[] => {
     ],
     'Missing precautions': showing('precaution'),
     Limits: showing('limit'),
+    'Work may be lost or repeated': ids((row) => caveatsOf(row.runs).length > 0),
     'Does not apply': ids(({ doesNotApply }) => doesNotApply === true),
     'Not tested': isPart ? [] : ids(({ outcome, doesNotApply }) => outcome === 'not-tested' && !doesNotApply),
   };
@@ -110,7 +112,10 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const [bugs, unexplained, slow, unproved] = [failing('bug'), failing('cause-unknown'), failing('too-slow'), failing(undefined)];
   const bugCount = new Set(bugs.flatMap(({ mistakes, index }) => (mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`)))
     .size;
-  const unmet = answers.filter(({ id, outcome }) => facts.required.includes(id) && outcome !== 'survives' && outcome !== 'not-tested');
+  const unmet = answers.filter(
+    ({ id, outcome, hasOnlyCaveats }) =>
+      facts.required.includes(id) && !hasOnlyCaveats && outcome !== 'survives' && outcome !== 'not-tested',
+  );
   const harm = exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working';
   const failures = [
     bugs.length > 0 && `Your lock ${harm}: it has ${plural(bugCount, 'bug')}`,

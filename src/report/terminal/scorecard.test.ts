@@ -67,6 +67,8 @@ it('begins with what is wrong with this lock, and what to change', () => {
      – a server restarts            not tested: needs --on single
      ! the servers fail over        limit: holders overlap in split-brain
      – a clock jumps                not tested: needs --on single
+     – a deploy stops the holder    not tested: deploy was not selected
+     – the work fails               not tested: work-fails was not selected
      ✓ other scenarios              passed: baseline
        A limit is no sign of a bug in your code: even a correct lock of this kind can fail
        there.
@@ -110,9 +112,9 @@ it.each([
 
 it('says after a single run that it is not the full answer', () => {
   const after = (run: RunResult): string => renderConclusion({ runs: [run], skipped: [] }, {}, { ...PLAIN, width: 110 });
-  expect(after(SAFE)).toContain('All 8 questions are open');
+  expect(after(SAFE)).toContain('All 10 questions are open');
   expect(after({ ...SAFE, scenario: 'pause-holder' })).toContain(
-    '7 of 8 questions are open: this run asks only what happens if the holder is paused.',
+    '9 of 10 questions are open: this run asks only what happens if the holder is paused.',
   );
   expect([after(BAD), after({ ...SAFE, lock: 'sentinel' })]).toEqual(['', '']);
   expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain('Only earlier failures were repeated');

@@ -1,8 +1,9 @@
 /** The first line of a history. It has everything that judging the rest needs. */
 
+import { WORK_LIMIT } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
 import { hasOneHolder } from '../../model/contract.ts';
-import { hasHiddenLease, isOnRecord } from '../../model/custom-lock.ts';
+import { applicationOf, hasHiddenLease, isOnRecord } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import { askerNames, hasTrials, isLongWork } from '../../model/scenario.ts';
@@ -12,6 +13,7 @@ import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
+import { hasFault } from '../planning/story-steps.ts';
 import { type Deployment, infraOf } from '../testbed/deployment.ts';
 
 interface RunContext {
@@ -38,7 +40,8 @@ export const beginLineOf = (
   const { contract } = story.workload;
   // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
   const isUnseen = application !== undefined || !isOnRecord(topology, traits) || (!hasOneHolder(contract) && takesOrders);
-  const isUnkept = !story.steps.some(({ detain }) => detain) && !(traits?.service?.callsWork && hasTrials(story));
+  const isUnkept =
+    !story.steps.some(({ detain }) => detain) && !hasFault(story, 'slowsApproach') && !(traits?.service?.callsWork && hasTrials(story));
   // The runs of older versions have `jobLock` or `locks` in place of `foundLock`.
   const isFound = takesOrders ? !traits?.unseen : Boolean(traits?.foundLock ?? traits?.jobLock ?? traits?.service?.locks);
   const hasLeasedJobs = !takesOrders && !traits?.service && can(topology, 'redis') && traits?.ownTtl !== null;
@@ -79,6 +82,7 @@ export const beginLineOf = (
         ...(isUnkept && { unkept: true }),
       },
     }),
+    ...(application?.jobs && { jobs: { deadline: applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT, ...application.jobs } }),
     ...(traits?.foundLock && { foundLock: traits.foundLock }),
     ...(hasLockPerKey && { lockPer: traits?.isQueue ? 'job' : 'key' }),
     ...(hasLeasedJobs && !isFound && { unwatched: true }),

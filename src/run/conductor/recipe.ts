@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { contractSchema } from '../../model/contract-schema.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
+import { DELIVERIES } from '../../model/delivery.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
@@ -24,7 +25,18 @@ const COMPOSE_FILE = 'docker-compose.yml';
 
 const texts = z.array(z.string());
 const serviceOptions = z
-  .object({ load: z.string(), key: z.string(), enter: texts, exit: texts, call: z.string(), callKey: z.string(), callAnswer: z.string() })
+  .object({
+    load: z.string(),
+    key: z.string(),
+    enter: texts,
+    exit: texts,
+    call: z.string(),
+    callKey: z.string(),
+    callAnswer: z.string(),
+    delivery: z.enum(DELIVERIES),
+    jobDeadline: z.string(),
+    grace: z.string(),
+  })
   .partial();
 const flag = z.literal(true).optional();
 const service = z.object({
@@ -51,6 +63,10 @@ const service = z.object({
       takesTurns: flag,
       runsOnce: flag,
       worksOnce: flag,
+      jobs: z
+        .object({ promise: z.enum(DELIVERIES), deadline: z.number() })
+        .partial()
+        .optional(),
       hangsUpAfter: z.number().optional(),
     })
     .optional(),

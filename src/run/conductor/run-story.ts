@@ -5,7 +5,7 @@ import type { BypassError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import { randomFrom } from '../../model/random.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import type { Step, Story } from '../../model/scenario.ts';
+import { hasTrials, type Step, type Story } from '../../model/scenario.ts';
 import type { Clock, Millis, Nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
@@ -78,6 +78,8 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
       log,
       signal,
     });
+    if (begin.jobs) progress('waiting for unfinished jobs');
+    await stage?.settle?.(hasTrials(story));
     if (!hasRecovered || !permits) return;
     progress(`waiting for ${permits} holders at once`);
     await fillPermits({ story, contenders: begin.work ? undefined : contenders, watch, log, signal });

@@ -1,4 +1,5 @@
 /** The faults that scenarios can name. */
+
 import { UsageError } from '../../model/errors.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import { bandwidth } from './bandwidth.ts';
@@ -7,8 +8,11 @@ import { cancel } from './cancel.ts';
 import { cut } from './cut.ts';
 import { cutReplication } from './cut-replication.ts';
 import { cutSentinels } from './cut-sentinels.ts';
+import { failStatement } from './fail-statement.ts';
+import { failWork } from './fail-work.ts';
 import type { CheckedFault, Fault } from './fault.ts';
 import { holdReplies } from './hold-replies.ts';
+import { holdRequest } from './hold-request.ts';
 import { isolate } from './isolate.ts';
 import { isolatePrimary } from './isolate-primary.ts';
 import { kill } from './kill.ts';
@@ -23,6 +27,7 @@ import { slowDisk } from './slow-disk.ts';
 import { stepClock } from './step-clock.ts';
 import { stepContenderClock } from './step-contender-clock.ts';
 import { stopContender } from './stop-contender.ts';
+import { terminateContender } from './terminate-contender.ts';
 import { throttle } from './throttle.ts';
 
 export const FAULTS: readonly Fault[] = [
@@ -52,6 +57,11 @@ export const FAULTS: readonly Fault[] = [
   blockLoop,
   stepContenderClock,
   cancel,
+  terminateContender,
+  // the work of an application
+  failWork,
+  failStatement,
+  holdRequest,
 ];
 
 /** @throws UsageError naming the unknown fault or the wrong parameter. */

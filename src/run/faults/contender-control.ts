@@ -26,6 +26,8 @@ export interface ContenderControl {
   states(contender: string): readonly string[];
   /** Its traffic to the tap and the work address. Only for a program, which may run outside the group. */
   readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
+  /** The id of the process that the user's command has started. Undefined if none runs. */
+  programOf?(contender: string): Promise<number | undefined>;
   /** SIGSTOP to the whole group. */
   stop(contender: string): void;
   /** SIGCONT to the whole group. */

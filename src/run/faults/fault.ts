@@ -15,11 +15,16 @@ import type { Cluster } from '../../servers/cluster.ts';
 import type { ActiveEffects } from './active-effects.ts';
 import type { ContenderControl } from './contender-control.ts';
 
+/** Fails a copy's open call to the work address, and its retries until the result is disposed of. Undefined if it has no open call. */
+export type FailWork = (copy: string, how: 'status' | 'reset') => Disposable | undefined;
+
 /** What a fault may use: the servers and contenders of the run, and what the nemesis knows of them. */
 export interface FaultContext {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
   readonly tap: TapControl;
+  /** Only for an application that calls the work address. */
+  readonly failWork?: FailWork | undefined;
   readonly clock: Clock;
   /** Draws from the run's seed. */
   readonly random: () => number;

@@ -19,7 +19,7 @@ import type { Cluster } from '../../servers/cluster.ts';
 import { ActiveEffects } from '../faults/active-effects.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import type { ContenderControl } from '../faults/contender-control.ts';
-import type { AimableFault, AimedFault, FaultContext, Proof } from '../faults/fault.ts';
+import type { AimableFault, AimedFault, FailWork, FaultContext, Proof } from '../faults/fault.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Companions } from './companions.ts';
 import { type Detainer, Detention } from './detention.ts';
@@ -49,6 +49,7 @@ export interface NemesisOptions {
   readonly watch: Watch;
   /** Replaces the exit gates of the contenders. */
   readonly detainer?: Detainer;
+  readonly failWork?: FailWork | undefined;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
   readonly clock: Clock;
@@ -177,6 +178,7 @@ export class Nemesis {
       clock,
       random,
       signal,
+      failWork: this.#options.failWork,
       holder: this.#triggeredBy,
       votesOf: (contender) => grantingNodes(watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? { answers: [] }),
       activeEffects: this.#activeEffects,

@@ -14,6 +14,7 @@ const QUEUE: Application = {
   interval: 500,
   longestHold: Number.POSITIVE_INFINITY,
   isLeader: false,
+  handsOver: true,
   period: undefined,
 };
 
@@ -28,16 +29,16 @@ const questionsOf = (application: Application, on: TopologyKind): Set<string> =>
     storiesOf(application, on).flatMap(({ story }) => [askedBy(story, on) ?? []].flat().flatMap((one) => (one.mild ? [] : one.question))),
   );
 
-it.each(['sentinel', 'postgresql', 'etcd', 'independent'] as const)('asks all eight questions on %s', (on) => {
-  expect(questionsOf(QUEUE, on).size).toBe(8);
+it.each(['sentinel', 'postgresql', 'etcd', 'independent'] as const)('asks all ten questions on %s', (on) => {
+  expect(questionsOf(QUEUE, on).size).toBe(10);
 });
 
 const SCHEDULED: Application = { ...QUEUE, lease: undefined, renews: false, interval: 60_000, period: 60_000 };
 const FREQUENT: Application = { ...SCHEDULED, interval: 2_000, period: 2_000 };
 
-it.each(['sentinel', 'postgresql'] as const)('asks a scheduled job all eight questions on %s', (on) => {
-  expect(questionsOf(SCHEDULED, on).size).toBe(8);
-  expect(questionsOf(FREQUENT, on).size).toBe(8);
+it.each(['sentinel', 'postgresql'] as const)('asks a scheduled job all ten questions on %s', (on) => {
+  expect(questionsOf(SCHEDULED, on).size).toBe(10);
+  expect(questionsOf(FREQUENT, on).size).toBe(10);
 });
 
 it("asks for a failover on the user's own servers", () => {
@@ -45,7 +46,7 @@ it("asks for a failover on the user's own servers", () => {
 });
 
 it('asks a lock without a lease all but one', () => {
-  expect(questionsOf({ ...QUEUE, lease: undefined, takeover: 200 }, 'postgresql').size).toBe(7);
+  expect(questionsOf({ ...QUEUE, lease: undefined, takeover: 200 }, 'postgresql').size).toBe(9);
 });
 
 it('writes stories that a replay can read', () => {
@@ -62,7 +63,14 @@ it('never keeps a holder past a lease that is not renewed, unless that is the te
   const kept = storiesOf({ ...QUEUE, renews: false }, 'single').filter(
     ({ story }) => (story.steps.findLast(({ detain }) => detain)?.detain?.atMost ?? 0) > 4_000,
   );
-  expect(kept.map(({ name }) => name)).toEqual(['long-work', 'kill-holder', 'pause-holder', 'cut-off-holder']);
+  expect(kept.map(({ name }) => name)).toEqual([
+    'long-work',
+    'kill-holder',
+    'pause-holder',
+    'cut-off-holder',
+    'deploy-timeout',
+    'work-fails',
+  ]);
 });
 
 it('does not take a timeout of the client for a pass of long work', () => {

@@ -1,10 +1,12 @@
 /** Chooses the story of a built-in scenario for an application, whose copies the test cannot direct. */
+
 import { applicationOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { APPLICATION_STORIES } from '../application/stories/application-stories.ts';
+import { slowCopyStory } from '../application/stories/slow-copy.ts';
 import type { Overrides } from './overrides.ts';
 
 export interface ApplicationStory {
@@ -18,7 +20,7 @@ const DIRECTS_MOVES = 'directs the moves of each contender, and an application d
 const ownStoryOf = ({ name }: Scenario, lock: LockDefinition): ApplicationStory | string | undefined => {
   const application = applicationOf(lock.customLock?.traits);
   for (const topology of lock.topologies.toReversed()) {
-    const story = application && APPLICATION_STORIES[name]?.(application, topology);
+    const story = application && (APPLICATION_STORIES[name]?.(application, topology) ?? slowCopyStory(name, application));
     if (story !== undefined) return typeof story === 'string' ? story : { topology, story };
   }
   return undefined;

@@ -131,6 +131,7 @@ export class ContenderProcess {
       case 'wall':
       case 'traits':
       case 'cancelled':
+      case 'program':
       case 'looked':
         this.#replies.get(message.id)?.(message);
         this.#replies.delete(message.id);

@@ -283,6 +283,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return reply.wall;
   }
 
+  async programOf(name: string): Promise<number | undefined> {
+    const answer = this.#living(name)?.ask((id) => ({ type: 'program', id }));
+    const reply = answer && (await within(GATE_LIMIT, `the program of ${name}`, answer));
+    return reply?.type === 'program' ? reply.pid : undefined;
+  }
+
   /** What the driver reports about the custom lock. */
   async traits(name: string): Promise<ReportedTraits> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));

@@ -45,7 +45,7 @@ export const nearMisses = (
   servers: readonly string[],
 ): string[] => {
   const templates = templatesOf(environment, on === 'other');
-  const known = ['listen', 'listen2', 'folder', 'work', ...serverPlaceholders(servers, on !== 'other' || servers.length === 1)];
+  const known = ['listen', 'listen2', 'folder', 'work', 'job', ...serverPlaceholders(servers, on !== 'other' || servers.length === 1)];
   const isAbsentServer = (name: string): boolean => on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
   const unknown = namesIn([...textsOf(source, templates), ...scriptsOf(source)]).filter(
     (name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name),

@@ -10,6 +10,7 @@ import { duration, plural } from '../../../model/phrases.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';
+import { waitedOutLease } from '../../duties/failed-work.ts';
 import { type Checker, type Handlers, inOrder } from '../checker.ts';
 import { MOST_FINDINGS } from '../first-findings.ts';
 import type { StallFinding } from '../hold-findings.ts';
@@ -128,7 +129,9 @@ export class Liveness implements Checker {
   conclude(lastAt: Nanos) {
     const { hanging, standstills } = this.#stalls.conclude(lastAt);
     const { measured, values, by } = this.#times.conclude(lastAt);
+    const leftLease = waitedOutLease(this.#run);
     const findings = [
+      leftLease,
       this.#missedRecovery,
       ...hanging.slice(0, MOST_FINDINGS),
       ...standstills.slice(0, MOST_FINDINGS),
@@ -139,7 +142,8 @@ export class Liveness implements Checker {
     return {
       name: this.name,
       verdict: findings.some(({ counts }) => counts) ? 'fail' : unlessFailed,
-      measured: this.#failure(lengths, hanging.length) ?? measured,
+      measured:
+        this.#failure(lengths, hanging.length) ?? (leftLease ? { what: 'the lock after failed work', value: 'left to expire' } : measured),
       values: { hanging: hanging.length, standstills: lengths.length, ...values },
       by,
       findings,

@@ -98,8 +98,10 @@ export class ApplicationCoverage implements CoverageRule {
     if (hasCountingOverlap(before)) return undefined;
     const during = this.#run.faults.all.filter(({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt);
     const own = during.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
+    // These stories end only when the work has gone on, or the slow copy has had its turn.
+    if (this.#run.work.of(hold)?.outcome === 'failed' || this.#hasSlowCopy) return undefined;
     if (own.some(({ kind }) => effectsOf(kind).killsContender))
-      return hasFailed(before, 'liveness') || successors.has(hold)
+      return hasFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold)
         ? undefined
         : `No other copy took over ${hold.key}, although other work went on.`;
     const tested = { hold, successors, during, own };
@@ -119,6 +121,10 @@ export class ApplicationCoverage implements CoverageRule {
     return this.#hadRival(tested, from)
       ? undefined
       : `No server answered another copy while ${copyOf(hold)} held ${hold.key}, so no rival had its chance.`;
+  }
+
+  get #hasSlowCopy(): boolean {
+    return this.#run.faults.all.some(({ kind }) => effectsOf(kind).slowsApproach);
   }
 
   /** The holder noticed a fault, and gave up its work. No overlap can follow. */
@@ -212,7 +218,7 @@ export class ApplicationCoverage implements CoverageRule {
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { all } = this.#run.holds;
-    const subject = this.#detained.at(-1);
+    const subject = this.#detained.at(-1) ?? (this.#hasSlowCopy ? all[0] : undefined);
     const successors = successorsIn(all);
     const ofFaults = [...faults.gaps, ...faults.neverInjected];
     const losses = this.#run.faults.all.filter(({ kind }) => effectsOf(kind).silencesNode);

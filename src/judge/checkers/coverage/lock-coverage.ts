@@ -10,6 +10,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
 import { endedIncarnation, holderIncarnation, processOf } from '../../../model/life.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
@@ -180,6 +181,8 @@ export class LockCoverage implements CoverageRule {
     if (!met) return this.#refused ? undefined : unmetInWords(fault.words, bystanders);
     // A lock that lets nobody in, and an unproved fault, are reported elsewhere.
     if (hasFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
+    // A holder may die at once, before any rival has asked.
+    if (effectsOf(fault.kind).terminates) return undefined;
     const early = this.#unreadyServers.releasedEarly(fault);
     if (early !== undefined) return unreadyInWords(fault.words, early);
     const during = unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';

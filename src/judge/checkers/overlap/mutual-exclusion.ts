@@ -5,12 +5,14 @@ import { overlongInWords } from '../../../history/overlong-fault.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/failures.ts';
+import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
+import { absorptionOf } from '../safety/safeguards.ts';
 import { isOfSlowStart } from './application-overlaps.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
 import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
@@ -44,6 +46,7 @@ export class MutualExclusion implements Checker {
   #longestNanos: Nanos = 0;
   #inconclusive = 0;
   #counted = 0;
+  #absorbed = 0;
 
   constructor(run: RunState) {
     const { expectation } = run.begin;
@@ -71,12 +74,15 @@ export class MutualExclusion implements Checker {
     const to = Math.max(from, Math.min(inside.certainAt, entering.certainAt));
     const holds = [earlier, later] as const;
     const unfinished = this.#unfinished(holds);
-    const excuse = this.#clockMovedDuring(holds, from) ? "the host's wall clock moved before it" : this.#excuseOf(kind, holds);
+    const absorption = absorptionOf(holds, this.#run);
+    const excuse =
+      absorption ?? (this.#clockMovedDuring(holds, from) ? "the host's wall clock moved before it" : this.#excuseOf(kind, holds));
     this.#counts[kind] += 1;
     if (excuse === undefined) {
       this.#counted += 1;
       this.#longestNanos = Math.max(this.#longestNanos, to - from);
-    } else if (this.#leavesDoubt(kind, holds)) this.#inconclusive += 1;
+    } else if (absorption !== undefined) this.#absorbed += 1;
+    else if (this.#leavesDoubt(kind, holds)) this.#inconclusive += 1;
     this.#report(kind, inside.key, to - from, () => ({
       check: this.name,
       ...(kind !== 'indeterminate' && { class: kind }),
@@ -122,6 +128,9 @@ export class MutualExclusion implements Checker {
     if (holds.every((hold) => hold.enterAt < this.#run.readyAt) && holds.some((hold) => isOfSlowStart(hold, this.#run))) return false;
     // A death is always recorded after the lock that it frees can be granted again.
     if (kind === 'indeterminate' && holds.some(hasDied)) return this.#unfinished(holds) !== undefined;
+    // So is the end of a copy that exits at SIGTERM.
+    if (kind === 'indeterminate' && holds.some(({ contender, endAt }) => this.#run.faults.shutdownOf(processOf(contender), endAt)))
+      return false;
     // A contender that a fault stopped inside its acquire cannot know when it was granted the lock.
     const wasStopped = (hold: Hold): boolean => hold.grant?.pausedInAcquire === true && metFault(hold, this.#run);
     return !(kind === 'undetermined' && holds.some(wasStopped));
@@ -193,7 +202,7 @@ export class MutualExclusion implements Checker {
         value:
           this.#counted > 0
             ? `${permits ? `over ${permits}` : 'two'} holders${forSpan(0, this.#longestNanos)}`
-            : this.#inconclusive > 0
+            : this.#inconclusive + this.#absorbed > 0
               ? 'none that counts'
               : holds.all.length > 0
                 ? `${holds.all.length}, ${permits ? `never over ${permits} at once` : hasOneHolder(contract) ? 'none overlap' : 'none conflict'}`
@@ -203,6 +212,7 @@ export class MutualExclusion implements Checker {
         holds: holds.all.length,
         ...this.#counts,
         longestMillis: Math.round(this.#longestNanos / 1e6),
+        ...(this.#absorbed > 0 && { absorbed: this.#absorbed }),
         ...(overlong && { overlongFault: 1 }),
       },
       findings,

@@ -3,12 +3,13 @@
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { withEffect } from '../../../history/work-record.ts';
 import { TAP } from '../../../model/conversation.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { processOf } from '../../../model/life.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
-import { ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';
+import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
@@ -70,7 +71,13 @@ export class OncePer implements Checker {
     const start = this.#periods.startOf(period);
     const copy = processOf(contender);
     const wasHeldUp = faultsHoldingUp(copy, this.#run).some(({ injectAt, healedAt }) => injectAt < since && healedAt > start);
-    const isEarly = wasHeldUp || since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
+    // A program that has just started loads code between its first grant and its job.
+    const isCold =
+      this.#run.begin.work === true &&
+      hold === this.#holds[0] &&
+      since - start < Math.min(BUSY_DELAY, nanos(this.#periods.period.length) / 2) &&
+      this.#run.traffic.sentBy(copy, start - BUSY_DELAY, start).length > 0;
+    const isEarly = wasHeldUp || isCold || since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
     const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
     const mayBeLate = isEarly && wasAskedBefore && !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
     return { hold, earliest: mayBeLate ? period - 1 : period, latest: this.#periods.numberAt(enterAt) };
@@ -147,10 +154,46 @@ export class OncePer implements Checker {
     );
   }
 
+  #wasEndedByTest({ end, abandoned, contender, endAt }: Hold): boolean {
+    const { faults } = this.#run;
+    if (end === 'death' || abandoned === 'killed') return faults.all.length > 0;
+    return abandoned !== undefined && faults.shutdownOf(processOf(contender), endAt) !== undefined;
+  }
+
+  /** Of the calls that have one idempotency key, only the first takes effect. */
+  #finished(jobs: readonly Job[]): Job[] {
+    const { work } = this.#run;
+    const effective = new Set(withEffect(work.pieces));
+    return jobs.filter(({ hold }) => {
+      const piece = work.of(hold);
+      return hold.end === 'exit' && !this.#wasEndedByTest(hold) && (!piece || piece.outcome === 'interrupted' || effective.has(piece));
+    });
+  }
+
+  /** The jobs of an application that the test broke off, and for which no later job has made up. */
+  #lost(jobs: readonly Job[], done: readonly Job[]): Finding[] {
+    if (!this.#run.begin.application) return [];
+    const lost = jobs.filter(({ hold, latest }) => {
+      const periods = done.filter((other) => other.hold.key === hold.key && other.latest >= latest).map((other) => other.latest);
+      return this.#wasEndedByTest(hold) && periods.length > 0 && !periods.includes(latest) && new Set(periods).size === periods.length;
+    });
+    return lost.map(({ hold: { key, contender, enterLine, endAt } }) => ({
+      check: this.name,
+      key,
+      counts: false,
+      caveat: 'job overdue',
+      text: `${plural(lost.length, 'job')} of ${key} ended with ${lost.length > 1 ? 'their workers' : 'its worker'}, and did not run again within ${span(endAt, done.at(-1)?.hold.endAt ?? endAt)}.`,
+      why: '--once-per allows a fault to cost a job',
+      contenders: [processOf(contender)],
+      lines: [enterLine],
+    }));
+  }
+
   conclude() {
     const firstPeriods = new Map([...grouped(this.#holds, ({ key }) => key)].map(([key, holds]) => [key, this.#firstPeriodOf(holds)]));
     const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
-    const done = jobs.filter(({ hold }) => hold.end === 'exit');
+    const done = this.#finished(jobs);
+    const lost = this.#lost(jobs, done);
     const [repeats, skipped] = [this.#repeats(done), this.#skipped(jobs)];
     const periods = new Set(done.map(({ latest }) => latest)).size;
     const failures = [
@@ -162,10 +205,12 @@ export class OncePer implements Checker {
       verdict: failures.length > 0 ? 'fail' : done.length > 0 ? 'pass' : 'info',
       measured: {
         what: `${plural(done.length, 'job')} in ${plural(periods, 'period')}`,
-        value: failures.join(', ') || (done.length > 0 ? 'each done once' : 'nothing to judge'),
+        value:
+          [...failures, ...(lost.length > 0 ? [`${lost.length} not finished`] : [])].join(', ') ||
+          (done.length > 0 ? 'each done once' : 'nothing to judge'),
       },
       values: { jobs: done.length, periods, repeats: repeats.length, skipped: skipped.length },
-      findings: [...repeats.slice(0, FINDINGS_KEPT), ...skipped],
+      findings: [...repeats.slice(0, FINDINGS_KEPT), ...skipped, ...lost.slice(0, 1)],
     } as const;
   }
 }

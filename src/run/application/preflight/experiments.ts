@@ -5,11 +5,9 @@
  */
 
 import { type ApplicationTraits, longWorkOf, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
-import { UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
-import { duration } from '../../../model/phrases.ts';
-import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
+import { SERVICE_START_LIMIT, type ServiceTraits, timeIn } from '../../../model/service.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_COPY } from '../../preflight/preflight-bed.ts';
@@ -69,7 +67,7 @@ export class ApplicationExperiments {
     bed.history.watch.onEvent((event) => this.#readiness.see(event));
   }
 
-  /** @throws UsageError if no overlap could ever show; WorkIsDone; NoMoreWork */
+  /** @throws WorkIsDone, NoMoreWork */
   async run(): Promise<Results> {
     const { events, history } = this.#options.bed;
     const results = await this.#experiment();
@@ -77,7 +75,7 @@ export class ApplicationExperiments {
   }
 
   async #experiment(): Promise<Results> {
-    const { bed, witness, service, contract, worksOnce, askedTtl } = this.#options;
+    const { bed, witness, service, contract, worksOnce } = this.#options;
     // The period says all that the stories need, and each experiment would take a whole one.
     if (contract?.oncePer) return { service, worksOnce, period: contract.oncePer.length };
     const isLeader = service.log?.leader !== undefined;
@@ -91,7 +89,6 @@ export class ApplicationExperiments {
     const victim = await this.#holder();
     if (!victim) throw new NoMoreWork({ ...calm, hasRerun: this.#hasRerun, seen: await this.#findLock() });
     const heir = await this.#kill(victim, intervalOf(calm));
-    if (!heir && pace && !pace.sharesKeys && !pace.repeatsKeys) throw nothingShared(victim.key, takeoverLimitOf(askedTtl));
     if (heir && worksOnce) witness.keep(heir);
     const killed = { ...calm, kill: { victimAt: victim.at, heirAt: heir?.at }, seen: await this.#findLock() };
     if (!heir || !service.callsWork) return killed;
@@ -157,12 +154,16 @@ export class ApplicationExperiments {
 
   /** @returns the `enter` of the copy that takes over */
   async #kill(victim: Enter, interval: Millis): Promise<Enter | undefined> {
-    const { bed, scout, askedTtl } = this.#options;
+    const { bed, scout, askedTtl, options } = this.#options;
     if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean => enter.key === victim.key && copyOf(enter) !== copyOf(victim);
-    return this.#next('another copy to take over from a killed holder', isHeir, takeoverLimitOf(askedTtl) + interval);
+    return this.#next(
+      'another copy to take over from a killed holder',
+      isHeir,
+      Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) + interval,
+    );
   }
 
   /**
@@ -185,11 +186,3 @@ export class ApplicationExperiments {
     return end?.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after };
   }
 }
-
-const nothingShared = (key: string, limit: Millis): UsageError =>
-  new UsageError(
-    `no two copies ever worked on the same key, and none took over ${key} within ${duration(limit)} after its holder was killed, so no overlap could show`,
-    {
-      hint: "Use a key that recurs, such as the job's name, and add --once-per if the job is due once in a period. If a queue hands out a lost job again later, shorten that timeout, or state it: --ttl 120000.",
-    },
-  );

@@ -114,10 +114,15 @@ const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunStat
   return agreeing.size >= needed && !others.some(({ contradicts }) => contradicts);
 };
 
+/** The word that each statement about this lock on PostgreSQL contains. */
+export const wordOfLock = (key: string): string | undefined => {
+  const lock = lockNameOf(key);
+  return lock && ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : 'advisory');
+};
+
 /** Whether a rival asked for the key during the hold, and did not get it. */
 const isContested = ({ hold, entry: { key } }: Sighting, { traffic }: RunState): boolean => {
-  const lock = lockNameOf(key);
-  const word = lock && ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : 'advisory');
+  const word = wordOfLock(key);
   const asks = (request: Exchange): boolean => (word ? request.shape.toLowerCase().includes(word) : namesKey(request, key));
   const rival = hold.process === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
   return traffic.lockRequestsOf(rival, hold.from, hold.to).some((request) => asks(request) && request.changes.length === 0);

@@ -9,13 +9,12 @@ export type Pace = ReturnType<typeof paceOf>;
 
 /** The holds that began at or after `since`. */
 export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
-  const [open, lengths, copiesOfKey] = [new Map<number, EventOf<'enter'>>(), [] as Nanos[], new Map<string, Set<string>>()];
+  const [open, lengths] = [new Map<number, EventOf<'enter'>>(), [] as Nanos[]];
   let [restingSince, interval, overlaps] = [undefined as Nanos | undefined, 0, false];
   for (const event of events) {
     if (event.type === 'enter' && event.at >= since) {
       if (open.size === 0 && restingSince !== undefined) interval = Math.max(interval, event.at - restingSince);
       overlaps ||= [...open.values()].some(({ key }) => key === event.key);
-      copiesOfKey.set(event.key, (copiesOfKey.get(event.key) ?? new Set()).add(processOf(event.writer)));
       open.set(event.op, event);
     }
     const enter = event.type === 'exit' ? open.get(event.op) : undefined;
@@ -29,8 +28,6 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
     usualHold: Math.ceil(millis(lengths.toSorted((one, other) => one - other)[Math.floor(lengths.length / 2)] ?? 0)),
     overlaps,
     takesTurns: new Set(events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : []))).size > 1,
-    sharesKeys: [...copiesOfKey.values()].some(({ size }) => size > 1),
-    repeatsKeys: copiesOfKey.size < lengths.length,
   };
 };
 

@@ -7,7 +7,9 @@
  * Work that is done only once needs a second test bed. A refusal keeps the output of the copies.
  */
 
+import type { ApplicationTraits } from '../../../model/application.ts';
 import { type CustomLock, PREFLIGHT_TTL, type Source } from '../../../model/custom-lock.ts';
+import { JOB } from '../../../model/delivery.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
@@ -24,9 +26,10 @@ import { conclude, measuredInWords, type Results } from './conclusions.ts';
 import { ApplicationExperiments, type Experiment, NoMoreWork, WorkIsDone } from './experiments.ts';
 import { type LockFacts, readLock } from './read-lock.ts';
 import { RowScout } from './row-scout.ts';
-import { needsClaims, noWorkLeft } from './service-refusals.ts';
+import { needsClaims, needsWitness, noWorkLeft } from './service-refusals.ts';
 import { judgeStoppedWork, StoppedWorkError } from './stopped-preflight.ts';
 import type { ServiceContext } from './watch-service.ts';
+import { workTraitsOf } from './work-traits.ts';
 
 type Program = Extract<Source, { readonly kind: 'program' }>;
 
@@ -49,7 +52,7 @@ const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
   return callsWork ? 'it calls the work address' : 'it writes the events file';
 };
 
-const factsOf = (results: Results, { bed, askedTtl, contract }: ServiceContext): LockFacts => {
+const factsOf = (results: Results, { bed, askedTtl, contract }: ServiceContext, work: Partial<ApplicationTraits> = {}): LockFacts => {
   const { application, ...lease } = conclude(results);
   return {
     word: bed.events.find((event) => event.type === 'enter')?.key ?? '',
@@ -57,7 +60,7 @@ const factsOf = (results: Results, { bed, askedTtl, contract }: ServiceContext):
     ...lease,
     ...(results.seen && { foundLock: results.seen.lock }),
     ...(contract && { contract }),
-    service: { ...results.service, application },
+    service: { ...results.service, application: { ...application, ...work } },
   };
 };
 
@@ -68,19 +71,26 @@ const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
   if (!worksOnce) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
   const results = await new ApplicationExperiments(experiment).run();
   for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
-  return factsOf(results, experiment);
+  const work = workTraitsOf(results, experiment);
+  if (work.jobs && !work.jobs.promise && !worksOnce)
+    say(
+      'No key recurs, so each counts as a job. --delivery states what must become of them. If its copies should compete for a key, use one that recurs.',
+    );
+  return factsOf(results, experiment, work);
 };
 
 /** `firstWitness`: it has been open since the first copy started. */
 const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, { done }: Earlier): Promise<LockFacts> => {
   const { bed, name, options, say } = context;
   const choice: Choice = done ? { service: done, isReadable: false } : await chooseWitness(context);
+  const countsJobs = options.delivery !== undefined || options.load?.includes(JOB);
+  if ('traits' in choice && countsJobs) throw needsWitness(name, 'shows its locks, but not which jobs it finishes');
   if ('traits' in choice) return choice.traits;
   const { service, isReadable } = choice;
   using logWitness = service.log && !done ? await bed.openWitness(service, options) : undefined;
   const witness = logWitness ?? firstWitness;
   using scout = new RowScout(bed, witness);
-  const facts = isReadable && (await readLock(context, scout, logWitness ? bed.now : 0));
+  const facts = isReadable && !countsJobs && (await readLock(context, scout, logWitness ? bed.now : 0));
   if (!facts) return await byExperiments({ ...context, service, witness, scout, worksOnce: done !== undefined });
   if (!logWitness) return facts;
   say(`${name} logs its holds of ${facts.word}, which take about ${facts.jobDuration} ms. Its log is the witness.`);

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { Tail } from '../../../history/tail.ts';
 import type { Contract } from '../../../model/contract.ts';
 import { blindnessInWords, isBlindness } from '../../../model/conversation.ts';
-import { BlindTapError } from '../../../model/errors.ts';
+import { BlindTapError, UsageError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { SERVICE_START_LIMIT, type ServiceOptions } from '../../../model/service.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
@@ -166,6 +166,8 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   for (let wait = LOOK_INTERVAL; ; ) {
     const event = await bed.next('its first holds', ({ type }) => type === 'enter', wait);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
+    if (bed.work.wrongHeader !== undefined)
+      throw new UsageError(`${name} called the work address with a wrong header: ${bed.work.wrongHeader}`);
     const blindness = awaitsReport || options.enter || !can(on, 'redis') ? undefined : bed.events.find(isBlindness);
     if (blindness && !event) throw new BlindTapError(blindnessInWords(blindness));
     if (event && isApi(context)) {

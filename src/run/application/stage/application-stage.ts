@@ -11,6 +11,7 @@ import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
 import { commonestLine, linesPrintedBy } from './commonest-line.ts';
 import { BACKLOG, Readiness } from './readiness.ts';
+import { settleWork } from './settle-work.ts';
 import type { ServiceRun } from './stage.ts';
 import { WorkProgress } from './work-progress.ts';
 
@@ -66,7 +67,8 @@ export const applicationStage = ({
         else if (isPeriodic) await pause(BACKLOG, signal);
         writer.append({ type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' }, clock.now());
       }
-      return { key: '', contenders, watch, detainer, go: async () => {} };
+      const settle = (isTrial: boolean) => settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+      return { key: '', contenders, watch, detainer, settle, failWork: witness.failWork, go: async () => {} };
     },
     async noteStandstill() {
       const { from = clock.now() } = progress.standstillAt(clock.now()) ?? {};

@@ -1,5 +1,7 @@
 /** What the nemesis works with in a run of a service. */
+
 import type { ContenderControl } from '../../faults/contender-control.ts';
+import type { FailWork } from '../../faults/fault.ts';
 import type { Detainer } from '../../nemesis/detention.ts';
 import type { Watch } from '../../nemesis/watch.ts';
 
@@ -9,6 +11,9 @@ export interface Stage {
   readonly contenders: ContenderControl;
   readonly watch: Watch;
   readonly detainer?: Detainer;
+  readonly failWork?: FailWork;
+  /** Call it after the recovery, while the copies still work. */
+  settle?(isTrial: boolean): Promise<void>;
   /** Call it when the contenders begin. */
   go(): Promise<void>;
 }

@@ -106,6 +106,12 @@ export const undisturbed = (
   return story(application, { steps, meeting: [fault.name], ...outline });
 };
 
+/** A copy that is held back for most of a long period may give up, or may not even have started. */
+export const beforeTimers = ({ interval }: Application): Step[] => [
+  { name: 'started', when: after(SHORT_PERIOD), let: [] },
+  { name: 'due', when: { on: 'period', before: BEFORE_TIMERS }, limit: interval + SLACK, let: [] },
+];
+
 /** The request of c2 waits behind its link. */
 export const LATE_REQUEST = { name: 'late-request', inject: { kind: 'cut', nodes: 'all', from: 'c2', direction: 'both' } } as const;
 /** The timer of c3 fires after a pause. Unlike a request that waits, it outlives the connections to a server. */
@@ -122,15 +128,10 @@ export const withLateCopies = (
 ): Story => {
   const { interval, longestHold } = application;
   const job = Number.isFinite(longestHold) ? longestHold : USUAL_WORK;
-  // A copy that is held back for most of a long period may give up, or may not even have started.
-  const shortlyBefore: Step[] = [
-    { name: 'started', when: after(SHORT_PERIOD), let: [] },
-    { name: 'due', when: { on: 'period', before: BEFORE_TIMERS }, limit: interval + SLACK, let: [] },
-  ];
   // A late copy may be the one that schedules the jobs. To wait for its successor would cut off a leader, which is another question.
   const done = { when: { on: 'event', type: 'exit', by: 'c1' }, atLatest: 2 * interval + job, limit: 2 * interval + SLACK } as const;
   const steps: Step[] = [
-    ...(interval > SHORT_PERIOD ? shortlyBefore : []),
+    ...(interval > SHORT_PERIOD ? beforeTimers(application) : []),
     ...before,
     ...late.map((step) => ({ ...step, when: NOW })),
     { name: 'done', let: [], ...done },

@@ -29,6 +29,8 @@ import {
   watch,
   withLateCopies,
 } from './application-steps.ts';
+import { deployStory } from './deploy-story.ts';
+import { failingWorkStory } from './failing-work-story.ts';
 
 /** @returns the reason if the application cannot be asked this, and undefined if the story is for other servers */
 type ForApplication = (application: Application, topology: TopologyKind) => Story | string | undefined;
@@ -86,6 +88,8 @@ const killHolder: ForApplication = (application) => {
     const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
     return story(application, { steps, expect, unhealed: true, meeting: [kill.name] });
   }
+  // Some queues look for abandoned jobs only when a worker starts. The run then waits for the job.
+  if (takeover === null && application.jobs && !application.worksOnce) return story(application, { steps: [kill], expect });
   if (takeover !== null) return story(application, { steps: [kill, watch(takeoverLimit + application.interval)], expect, unhealed: true });
   // The preflight has seen no takeover. Here that becomes a finding.
   return { ...story(application, { steps: [kill], expect }), recovery: { grants: 1, within: takeoverLimit, unhealed: true } };
@@ -290,4 +294,7 @@ export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   'each-in-turn': eachInTurn,
   'clock-jump': clockJump,
   'clock-skew': clockSkew,
+  deploy: (application) => cannotStay(application, USEFUL_HOLD) ?? deployStory(application, 'within-grace'),
+  'deploy-timeout': (application) => cannotStay(application, USEFUL_HOLD) ?? deployStory(application, 'past-grace'),
+  'work-fails': failingWorkStory,
 };

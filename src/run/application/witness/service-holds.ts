@@ -1,5 +1,8 @@
 /** The open holds of a service's copies. A witness opens and closes them, and each gets its `enter` and `exit` in the history. */
+
 import type { WorkLog } from '../../../history/work-log.ts';
+import type { Safeguards } from '../../../model/delivery.ts';
+import type { Exit } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 
@@ -42,7 +45,7 @@ export class ServiceHolds {
     return this.of(processOf(writer)).find((hold) => nameOf(hold) === writer);
   }
 
-  enter(copy: string, key: string, owner: string | undefined, at: Nanos): ServiceHold {
+  enter(copy: string, key: string, owner: string | undefined, at: Nanos, safeguards: Safeguards = {}): ServiceHold {
     const holds = this.#open.get(copy) ?? new Set();
     this.#open.set(copy, holds);
     const lanes = new Set([...holds].map(({ lane }) => lane));
@@ -52,7 +55,7 @@ export class ServiceHolds {
     const rivals = this.all.filter((other) => other.key === key);
     holds.add(hold);
     for (const one of rivals.length > 0 ? [...rivals, hold] : []) this.#meetings.add({ hold: one, at });
-    this.#workLog.record({ who: nameOf(hold), type: 'enter', key }, { at });
+    this.#workLog.record({ who: nameOf(hold), type: 'enter', key, ...safeguards }, { at });
     return hold;
   }
 
@@ -67,8 +70,8 @@ export class ServiceHolds {
       if (now - meeting.at >= LATE_END && this.#meetings.delete(meeting)) this.confirm(meeting.hold, now);
   }
 
-  exit(hold: ServiceHold, at: Nanos): void {
-    this.#close(hold, { at });
+  exit(hold: ServiceHold, at: Nanos, rejected?: Exit['rejected']): void {
+    this.#close(hold, { at, rejected });
   }
 
   /** The hold has ended at an unknown time, so it proves no overlap since it was last confirmed. */

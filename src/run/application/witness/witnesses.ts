@@ -6,6 +6,7 @@ import { type ServiceOptions, type ServiceTraits, witnessOf } from '../../../mod
 import { every } from '../../../model/ticks.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { RECORDING_LAG } from '../../../model/tolerances.ts';
+import type { FailWork } from '../../faults/fault.ts';
 import type { LiveHistory } from '../../testbed/live-history.ts';
 import type { WorkAddresses } from '../work-address/work-addresses.ts';
 import { LogWitness } from './log-witness.ts';
@@ -35,6 +36,7 @@ export interface ServiceWitness extends Disposable {
   /** Marks the hold as the one under test. A call to the work address then lasts until `finish`. */
   keep(enter: EventOf<'enter'>): void;
   finish(enter: EventOf<'enter'>): void;
+  readonly failWork: FailWork;
   /** Whether the copy's log has yet to say that it follows a leader. */
   isUnannounced(copy: string): boolean;
 }
@@ -89,6 +91,7 @@ export const openWitness = async ({
       const hold = holds.named(writer);
       if (hold && history.workLog.inside.has(op)) workWitness?.finish(hold);
     },
+    failWork: (copy, how) => workWitness?.fail(copy, how),
     isUnannounced: (copy) => logWitness?.isUnannounced(copy) ?? false,
     [Symbol.dispose]() {
       if (!isOpen) return;

@@ -67,3 +67,24 @@ it("takes a copy's parallel calls to an API for one hold, and answers other call
   expect((await work.request('c1', '/rates')).status).toBe(200);
   expect(work.lines).toEqual(['c1/1 enter 7']);
 });
+
+it('refuses a call whose fencing token was overtaken for its key while it lasted', async () => {
+  using work = await witnessed();
+  const token = (value: string) => ({ headers: { 'Fencing-Token': value } });
+  const kept = [await work.keep('c1', '/7', token('9')), await work.keep('c1', '/8', token('9')), await work.keep('c2', '/7', token('10'))];
+  for (const hold of work.holds.all) work.witness.finish(hold);
+  const answers = await Promise.all([...kept.map(({ answer }) => answer), work.request('c1', '/7', token('none'))]);
+  expect(answers.map((answer) => answer?.status)).toEqual([409, 200, 200, 400]);
+});
+
+it.each([
+  ['status', 500],
+  ['reset', undefined],
+] as const)('fails a call and its retries by %s, until another copy has the key', async (how, status) => {
+  using work = await witnessed();
+  const statusOf = async (copy: string, path: string) => (await work.request(copy, path).catch(() => undefined))?.status;
+  const kept = await work.keep('c1', '/7');
+  using _ = work.witness.fail('c1', how);
+  expect([(await kept.answer)?.status, await statusOf('c1', '/7'), await statusOf('c1', '/8')]).toEqual([status, status, 200]);
+  expect([await statusOf('c2', '/7'), await statusOf('c1', '/7')]).toEqual([200, 200]);
+});

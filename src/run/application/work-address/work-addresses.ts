@@ -15,7 +15,9 @@ const UNENCODED_TARGET = /^[A-Z]+ \/[!-~]*[^!-~\r\n].* HTTP\/1\.[01]\r\n/;
 
 export interface Call extends ApiRequest {
   readonly copy: string;
-  answer(body: string): void;
+  answer(body: string, status?: number): void;
+  /** Breaks the connection. */
+  reset(): void;
   /** The listener is called if the caller closes the connection before the answer. */
   onHangUp(listener: () => void): void;
 }
@@ -37,9 +39,10 @@ const callOf = (copy: string, { method = '', url = '', headers }: IncomingMessag
     query: new URLSearchParams(query.join('?')),
     headers,
     body,
-    answer(text) {
+    reset: () => void response.socket?.resetAndDestroy(),
+    answer(text, status = 200) {
       const type = /^\s*[[{]/.test(text) ? 'application/json' : 'text/plain';
-      response.writeHead(200, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
+      response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
     },
     onHangUp(listener) {
       response.once('close', () => response.writableEnded || listener());
@@ -58,6 +61,8 @@ export class WorkAddresses implements Disposable {
   hasForeignClient = false;
   /** A client has sent a key that needs percent-encoding. */
   hasUnencodedKey = false;
+  /** What is wrong with the first header that could not be read. */
+  wrongHeader: string | undefined;
 
   async open(copies: readonly string[]): Promise<void> {
     await Promise.all(copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')));

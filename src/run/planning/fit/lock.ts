@@ -6,6 +6,7 @@ import { canChoosePhase, steeringOf } from '../../../model/lock-profile.ts';
 import { duration } from '../../../model/phrases.ts';
 import { askerNames, faultsOf } from '../../../model/scenario.ts';
 import { castOf, SIBLING, THIRD, type Trial, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
+import { hasFault } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
 
 export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
@@ -24,6 +25,10 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
         : `Locks that do: ${fenced.join(', ')}.`,
     };
   }
+  if (hasFault(story, 'terminates') && lock.customLock?.source.kind !== 'program')
+    return { why: 'sends SIGTERM to a program, and this lock has no process of its own', hint: 'Test the program that uses it.' };
+  if (hasFault(story, 'failsWork') && !lock.customLock?.traits.service?.callsWork)
+    return { why: 'needs work that the test can make fail', hint: 'Test an application whose work requests $WORK_URL/KEY.' };
   const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
   if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING))

@@ -71,7 +71,11 @@ const outlastsLease = ({ hasLease, renewal }: LockProfile): boolean => !hasLease
 
 const LEASE: readonly Need[] = [
   // A holder that takes orders can leave before its lease ends.
-  { isOf: extendsInFault, isMetBy: (lock) => outlastsLease(lock) || lock.steering === 'orders', reason: withoutRenewal },
+  {
+    isOf: (story) => extendsInFault(story) && !hasFault(story, 'terminates'),
+    isMetBy: (lock) => outlastsLease(lock) || lock.steering === 'orders',
+    reason: withoutRenewal,
+  },
   {
     isOf: (story) => declares('renewal')(story) || awaitsRenewal(story),
     isMetBy: (lock) => outlastsLease(lock) || lock.steering !== 'orders',

@@ -1,0 +1,93 @@
+import { expect, it } from 'vitest';
+import type { Delivery, Safeguards } from '../../../model/delivery.ts';
+import type { Exit } from '../../../model/event.ts';
+import { Talk } from '../../duties/talk.fixture.ts';
+import { DeliveryCheck } from './delivery.ts';
+import { callTokensCheck } from './safeguards.ts';
+
+class Queue extends Talk {
+  constructor(promise?: Delivery) {
+    super({ work: true, witness: 'work', ttl: null });
+    Object.assign(this.events[0] ?? {}, { jobs: { promise, deadline: 10_000 } });
+  }
+
+  job(copy: string, key: string, safeguards: Safeguards = {}, end: Pick<Exit, 'left' | 'rejected'> = {}): this {
+    const hold = { op: this.events.length, key };
+    return this.line(`${copy}/1`, { type: 'enter', ...hold, ...safeguards })
+      .wait(200)
+      .line(`${copy}/1`, { type: 'exit', ...hold, ...end });
+  }
+
+  brokenOff(): this {
+    return this.job('c1', 'a', {}, { left: true });
+  }
+
+  submit(...jobs: string[]): this {
+    for (const job of jobs) this.line('c1', { type: 'submit', job });
+    return this;
+  }
+
+  restartServer(): this {
+    return this.during('redis-1', () => {}, 'kill');
+  }
+
+  get findings() {
+    this.wait(1).line('conductor', { type: 'milestone', step: 'jobs', what: 'drained', detail: '' });
+    return new DeliveryCheck(this.run).conclude().findings.map(({ breach, caveat }) => breach?.name ?? caveat);
+  }
+}
+
+const [X, Y] = [{ idempotency: 'x' }, { idempotency: 'y' }];
+
+it.each([
+  [undefined, ['job overdue', 'job repeated']],
+  ['at-least-once', ['delivery:overdue']],
+  ['at-most-once', ['delivery:repeated']],
+  ['exactly-once', ['delivery:overdue', 'delivery:repeated']],
+] as const)('judges a loss and a repeat under the promise %s', (promise, findings) => {
+  expect(new Queue(promise).brokenOff().job('c1', 'b').job('c2', 'b').wait(11_000).findings).toEqual(findings);
+});
+
+it.each<[string, (queue: Queue) => Queue, string[]]>([
+  ['a job that returns in time', (queue) => queue.brokenOff().wait(9_000).job('c2', 'a').wait(20_000), []],
+  ['a job that returns too late', (queue) => queue.brokenOff().wait(11_000).job('c2', 'a'), ['delivery:overdue']],
+  ['a job that was not awaited', (queue) => queue.brokenOff().wait(9_000), []],
+  [
+    'a job that a fault kept waiting',
+    (queue) =>
+      queue
+        .brokenOff()
+        .during('c2>redis-1', () => queue.wait(9_000))
+        .wait(5_000),
+    [],
+  ],
+  ['a job that the test made fail', (queue) => queue.job('c1', 'a', {}, { rejected: 'failed' }).wait(20_000), []],
+  ['a job that the server lost', (queue) => queue.brokenOff().restartServer().wait(11_000), ['limit']],
+  ['a repeat after a loss of data', (queue) => queue.job('c1', 'a').restartServer().job('c2', 'a'), ['limit']],
+  ['a job that never begins', (queue) => queue.submit('11', '22').job('c1', 'order-11').wait(11_000), ['delivery:overdue']],
+  ['a backlog that moves', (queue) => queue.submit('11', '22').wait(9_000).job('c1', '11').wait(9_000), []],
+  ['a repeat with one key', (queue) => queue.job('c1', 'a', X).job('c2', 'a', X), []],
+  ['a repeat with two keys', (queue) => queue.job('c1', 'a', X).job('c2', 'a', Y), ['delivery:changing-key']],
+  ['two jobs with one key', (queue) => queue.job('c1', 'a', X).job('c2', 'b', X), ['delivery:shared-key']],
+  [
+    'a repeat with a higher token',
+    (queue) => queue.job('c1', 'a', { fencing: '1' }).job('c2', 'a', { fencing: '2' }),
+    ['delivery:repeated'],
+  ],
+])('judges %s', (_, play, findings) => {
+  expect(play(new Queue('exactly-once')).findings).toEqual(findings);
+});
+
+it("names a token that comes again after a restart, and not a leader's own", () => {
+  const caveatsOf = (copy: string) => {
+    const { run } = new Queue()
+      .job('c1', 'a', { fencing: '1' })
+      .job('c2', 'a', { fencing: '2' })
+      .restartServer()
+      .job(copy, 'a', { fencing: '1' });
+    return callTokensCheck(run)
+      .conclude(0, [])
+      .findings.map(({ caveat }) => caveat);
+  };
+  expect([caveatsOf('c2'), caveatsOf('c1')]).toEqual([['token repeated'], []]);
+});

@@ -1,0 +1,31 @@
+/** A deploy of an application: the holder gets SIGTERM, and a third copy starts. */
+
+import type { Application } from '../../../model/application.ts';
+import { holds } from '../../../model/expectation.ts';
+import type { Step, Story } from '../../../model/scenario.ts';
+import type { Millis } from '../../../model/time.ts';
+import { NOW, onHolder, SLACK, safeStayOf, story, watch } from './application-steps.ts';
+
+/** After its work, a copy may take this long to exit. SIGKILL could otherwise meet it while it hands a job back. */
+const EXIT_LIMIT: Millis = 10_000;
+const DEFAULT_GRACE: Millis = 2_000;
+
+/** `end`: whether the work ends before SIGKILL is due. @returns the reason if the application cannot be asked this */
+export const deployStory = (application: Application, end: 'within-grace' | 'past-grace'): Story | string => {
+  const { period, takeover, renews, hangsUpAfter, isLeader, callsWork, grace = DEFAULT_GRACE } = application;
+  if (isLeader && !callsWork)
+    return 'must see when the work of a leader ends, and a log need not show that. Let its work call $WORK_URL/KEY';
+  if (period === undefined && takeover === undefined) return 'needs a lock that keeps rivals out without a fault';
+  const stay = period === undefined ? safeStayOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
+  const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(stay / 2));
+  const isInTime = end === 'within-grace';
+  const inject = { kind: 'terminate-contender', contender: 'the holder', exitWithin: isInTime ? EXIT_LIMIT : untilKill } as const;
+  const steps: Step[] = [
+    { ...onHolder(application, 'sigterm', isInTime ? stay : untilKill + SLACK), inject },
+    { name: 'new-copy', when: NOW, let: ['c3'] },
+    ...(isInTime ? [watch(stay)] : []),
+    { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + SLACK },
+  ];
+  const base = story(application, { steps, copies: 3, expect: holds('a holder keeps its lock until its work has ended') });
+  return { ...base, workload: { ...base.workload, waiting: ['c3'], roles: { c3: { connects: 'late' } } } };
+};
