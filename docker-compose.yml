@@ -60,7 +60,7 @@ x-postgresql: &postgresql
       as=
       [ "$$(id -u)" != 0 ] || as='unshare --user --ipc --map-user=1 --map-group=1'
       if [ ! -d data ]; then
-        made="${REDLOCK_CHAOS_CACHE:-.}/$$(postgres --version) without superuser"
+        made="${REDLOCK_CHAOS_CACHE:-.}/$$(postgres --version) without superuser, restorable"
         if [ ! -d "$$made" ]; then
           read -r id </proc/sys/kernel/random/uuid
           new="$$made.$$id"
@@ -71,6 +71,7 @@ x-postgresql: &postgresql
             'alter database postgres owner to postgres' \
             'alter schema public owner to postgres' \
             'grant execute on function pg_promote to postgres' \
+            "create function pg_catalog.redlock_chaos_no_triggers() returns text security definer return set_config('session_replication_role', 'replica', true)" \
             "create function pg_catalog.redlock_chaos_stat() returns text security definer return pg_read_file('/proc/self/stat')" |
             $$as postgres --single -D "$$new" -c exit_on_error=on -c timezone=GMT -c dynamic_shared_memory_type=mmap -c fsync=off postgres >/dev/null
           printf 'host %s all trust\n' 'all postgres' 'replication standby' >"$$new/pg_hba.conf"
@@ -498,6 +499,42 @@ services:
         server_login_retry = 0.1
     entrypoint: [sh, -c]
     command: ['as=; [ "$$(id -u)" != 0 ] || as="unshare --user --map-user=1 --map-group=1"; echo "$$SETTINGS" >pgbouncer.ini; echo ''"postgres" ""'' >users; exec $$as pgbouncer pgbouncer.ini']
+
+  # MariaDB, for `--data mysql` and `--on mysql`. A run puts it into a pod that it has anyway, and appends the port. The user `app` has no password,
+  # and so no global privileges either. The system tables are made once, and copied.
+  mysql:
+    <<: *process
+    image: ${MARIADB_IMAGE:-mariadb:10.11.14}
+    mem_limit: 512m
+    pids_limit: 512
+    labels: { redlock-chaos.role: mysql, redlock-chaos.port: "3306" }
+    profiles: [mysql]
+    entrypoint:
+      - sh
+      - -c
+      - |
+        set -e
+        set -- mariadbd --no-defaults --user="$$(id -u)" --socket= --skip-name-resolve --character-set-server=utf8mb4 --innodb-buffer-pool-size=32M \
+          --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=fsync --debug-no-sync --innodb-flush-log-at-trx-commit=2 "$$@"
+        if [ ! -s kept ]; then
+          made="${REDLOCK_CHAOS_CACHE:-/tmp}/$$(mariadbd --version | tr -cd '[:alnum:].')"
+          if [ ! -d "$$made" ]; then
+            read -r id </proc/sys/kernel/random/uuid
+            mkdir -p "$$made.$$id"
+            {
+              printf '%s;\n' 'create database if not exists mysql' 'use mysql'
+              cat /usr/share/m*/m*_system_tables.sql
+              printf '%s;\n' 'flush privileges' 'create database app' 'create user app' 'grant all on app.* to app'
+            } | "$$@" --datadir="$$made.$$id" --bootstrap
+            mv --no-target-directory "$$made.$$id" "$$made" || rm -r "$$made.$$id"
+          fi
+          rm -rf data
+          cp -r "$$made" data
+          echo yes >kept
+        fi
+        exec "$$@" --datadir="$$PWD/data" --tmpdir="$$PWD"
+      - mariadbd
+    command: ["--bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}"]
 
   # Three ZooKeepers that decide together, each in a pod of its own. They speak to each other over two ports: one for elections, one for all else.
   pod-zookeeper-1:

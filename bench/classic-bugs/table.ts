@@ -1,5 +1,6 @@
 /** The table of classic bugs. A row is a lock in locks/, and a column is a way to plug it in. All cells of a row must give the row's answer. */
 import { join } from 'node:path';
+import { DATA_CELLS } from './data/rows.ts';
 
 interface Row {
   readonly lock: string;
@@ -112,7 +113,7 @@ const queueCell = ([form, causes]: readonly [string, readonly string[]]): Cell =
   expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
 });
 
-export const CELLS: readonly Cell[] = [...ROWS.flatMap(cellsOf), ...Object.entries(QUEUES).map(queueCell)];
+export const CELLS: readonly Cell[] = [...ROWS.flatMap(cellsOf), ...Object.entries(QUEUES).map(queueCell), ...DATA_CELLS];
 
 /** `report`: the output of `test --json`, which is empty after a usage error. */
 export const answerIn = (report: string, exitCode: number, { expected }: Cell): Answer => {

@@ -1,6 +1,8 @@
 /** Parses the values of options. An invalid value is a usage error that names the option. */
+
 import { isIP } from 'node:net';
 import { extname } from 'node:path';
+import { LONGEST_SETTLE } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 
@@ -95,6 +97,14 @@ export const lengthOfTime =
     if (!time) throw new UsageError(`${option} ${text}: not a length of time`, { hint: 'Such as 90s, 20m or 1h.' });
     return time;
   };
+
+/** @throws UsageError */
+export const settleTime = (text: string): Millis => {
+  const time = timeIn(text, 'ms', 's', 'm');
+  if (time === undefined || time > LONGEST_SETTLE)
+    throw new UsageError(`--settle ${text}: not a time of at most 5m`, { hint: 'Such as 500ms or 10s.' });
+  return time;
+};
 
 /** `10ms`, `2s`, and `0ms` for one clock. @throws UsageError */
 export const clockError = (text: string): Nanos => {

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import type { ContractFlags } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
-import type { ServiceOptions } from '../model/service.ts';
+import { hasInvariant, type ServiceOptions } from '../model/service.ts';
 import type { Shard } from '../model/shard.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
@@ -11,6 +11,7 @@ import type { Keep } from '../run/conductor/execute.ts';
 import { INFRA_CHOICES } from '../run/testbed/choose-mode.ts';
 import type { Deployment } from '../run/testbed/deployment.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
+import { MYSQL, withImpliedServers } from './data-options.ts';
 
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;
 export type Infra = (typeof INFRA)[number];
@@ -34,6 +35,7 @@ export interface RunFlags extends ServiceOptions, ContractFlags {
   readonly servers?: readonly string[];
   readonly yes?: true;
   readonly setup?: string;
+  readonly data?: string;
   readonly seed?: string;
   readonly contenders?: number;
   readonly ttl?: number;
@@ -79,18 +81,25 @@ const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
 
 /** `--server` names external servers, or commands that start some here. @throws UsageError if others are to be started */
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
+  if (server.join() === MYSQL) return infra;
   if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
   if (infra === 'auto' || infra === 'external') return 'external';
   throw new UsageError(`--server names servers that run already, and --infra ${infra} starts others`, { hint: 'Leave out one of them.' });
 };
 
-export const withDefaults = (flags: Partial<RunFlags>): RunFlags => ({
+const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...DEFAULTS,
   ...flags,
   ...(flags.nodes && (flags.infra ?? DEFAULTS.infra) === 'auto' && { infra: 'external' }),
   ...(flags.server && { infra: infraOfServers(flags) }),
   ...(flags.servers && { infra: infraOfStack(flags) }),
 });
+
+export const withDefaults = (flags: Partial<RunFlags>): RunFlags => withInfra(withImpliedServers(flags));
+
+/** The servers of `--server` run `--setup` themselves, unless it needs the variables of the program to reach the data. */
+export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
+  !anyServerOption(flags) || flags.data !== undefined || flags.server?.join() === MYSQL || hasInvariant(flags);
 
 export const ALL = 'all';
 

@@ -3,6 +3,8 @@
 import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
 import { CHANGES, ERROR_KINDS, TOPICS } from '../model/conversation.ts';
+import { DATA_FAULT_NAMES, VERIFY_MOMENTS, VERIFY_RESULTS } from '../model/data.ts';
+import { callProfileSchema } from '../model/data-schema.ts';
 import { DELIVERIES } from '../model/delivery.ts';
 import { type Body, type HistoryEvent, MILESTONES, SIGNS_OF_WORK } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
@@ -89,6 +91,7 @@ const begin = z.object({
     .optional(),
   jobs: z.object({ promise: z.enum(DELIVERIES).optional(), deadline: z.number().positive() }).optional(),
   foundLock: foundLockSchema.optional(),
+  data: z.object({ trials: z.literal(true).optional(), isApart: z.literal(true).optional() }).optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),
@@ -235,6 +238,19 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   watch: fields({ node: optional(text), state: oneOf('on', 'off') }),
   unreadable: fields(onConnection),
   'tap-overloaded': fields({ from: number, rate: number }),
+  call: fields({ step: text, copy: text, state: oneOf('begins', 'ends') }),
+  race: fields({
+    step: text,
+    fault: oneOf(...DATA_FAULT_NAMES),
+    request: count,
+    rival: text,
+    from: number,
+    releasedAt: number,
+    barrier: optional(text),
+    enteredAfter: optional(number),
+  }),
+  verify: fields({ step: text, after: oneOf(...VERIFY_MOMENTS), invariant: text, result: oneOf(...VERIFY_RESULTS), output: text }),
+  'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
   'tap-full': () => true,
   end: fields({ counts: values(count) }),
 };

@@ -11,9 +11,11 @@ import { type DiagnosedOverlap, isDiagnosed } from './cause/cause.ts';
 import { Facts } from './cause/facts.ts';
 import { diagnose } from './cause/without-fault.ts';
 import { createCheckers } from './checkers/catalogue.ts';
+import type { Checker } from './checkers/checker.ts';
 import { EventDispatcher } from './checkers/event-dispatcher.ts';
 import { GuardedChecker } from './checkers/guarded-checker.ts';
 import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
+import { DataCheck } from './data/data-check.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
@@ -35,6 +37,12 @@ export interface Judged extends Omit<Judgement, 'failures'>, Pick<RunResult, 'mi
   readonly events: number;
 }
 
+/** A run with trials of the data has no holds. */
+const checkersOf = (run: RunState): Checker[] => [
+  ...(run.begin.data?.trials ? [] : createCheckers(run)),
+  ...(run.begin.data ? [new DataCheck(run)] : []),
+];
+
 /** Everything that follows the lines of a history. Without `begin` there is nothing to check. */
 const readersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
@@ -44,7 +52,7 @@ const readersOf = (begin: Begin | undefined) => {
   const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
   for (const { on } of [blindSpot, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, inconclusiveReasons]) dispatcher.add(on);
-  const checkers = begin ? createCheckers(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
+  const checkers = begin ? checkersOf(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
   return { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot };
 };
 
@@ -64,7 +72,7 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   dispatcher.end(reader.count);
   // A duty may be proved by a line that is absent, so it needs every line up to the last.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
-  const breaches = blindSpot.before(isWhole ? breachesIn(facts.run) : []);
+  const breaches = blindSpot.before(isWhole && !begin?.data?.trials ? breachesIn(facts.run) : []);
   const observed: CheckResult[] = [];
   for (const checker of checkers) observed.push(checker.conclude(dispatcher.lastAt, observed));
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the results are final from then on.
@@ -96,4 +104,4 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
 const published = (
   { overlap, loss, cause, lasts, hasWorkLeft, ...finding }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
   { start }: Narrator,
-): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: start } } : finding);
+): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: finding.breach.zero ?? start } } : finding);

@@ -1,7 +1,8 @@
 /** What a story does decides which question it asks, so a new scenario needs no entry here. */
+import { DATA_FAULTS } from './data.ts';
 import { effectsOf, type FaultEffects, type FaultSpec } from './fault-kinds.ts';
 import type { Asked, QuestionId } from './question.ts';
-import { faultsOf, hasTrials, isLongWork, longestHold, type Step, type Story } from './scenario.ts';
+import { dataTrialsIn, faultsOf, hasTrials, isLongWork, longestHold, type Step, type Story } from './scenario.ts';
 import { ARRANGEMENTS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';
 
@@ -104,6 +105,9 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
 
 /** Undefined if it asks none, or has a series of unrelated faults: a failure could then belong to any of them. */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
+  const [ofData, ...more] = dataTrialsIn(story);
+  const [ofFault] = ofData && ofData.fault !== 'learn' && more.length === 0 ? DATA_FAULTS[ofData.fault] : [];
+  if (ofFault) return { question: ofFault, mild: true };
   if (story.random || hasTrials(story)) return undefined;
   if (faultsOf(story).length === 0) return isLongWork(story) ? { question: 'long-work' } : undefined;
   const injections = injectionsOf(story);

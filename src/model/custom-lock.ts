@@ -2,6 +2,7 @@
 
 import { type Application, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
+import type { CallProfile } from './data.ts';
 import { type FoundLock, hasPhases } from './found-lock.ts';
 import type { JobLock } from './job-lock.ts';
 import { lockNameOf } from './postgres-lock.ts';
@@ -16,7 +17,11 @@ export type Source = (
 ) & {
   /** A shell command that prepares the servers of `--on` for it. */
   readonly setup?: string;
+  /** The value of `--data`. */
+  readonly data?: string;
 };
+
+export const serviceOptionsOf = (source: Source): ServiceOptions => (source.kind === 'program' && source.service) || {};
 
 /**
  * The lease that the preflight asks for. It is a whole number of seconds, because some servers count in seconds. And it is unusual: a lock with
@@ -107,6 +112,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly isQueue?: true;
   /** Set for a self-driven program whose log or requests show its holds. */
   readonly service?: ServiceTraits;
+  /** What its calls have shown, if its runs ask the invariants. */
+  readonly calls?: CallProfile;
 }
 
 /** Whether the servers show who has the lock. A preflight has no traits yet. */

@@ -23,6 +23,8 @@ export interface ProofLine {
 /** A broken duty, as a finding has it. */
 export interface Breach {
   readonly name: BreachName;
+  /** Replaces the usual title where the proof names the mistake more closely. */
+  readonly title?: string;
   /** What to change. It follows from the proof, and fits the servers. */
   readonly advice: string;
   /** In the order of time, and short enough to be shown whole. */

@@ -3,6 +3,7 @@
 import type { ApplicationTraits } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { ConversationLine } from './conversation.ts';
+import type { DataLine } from './data.ts';
 import type { Delivery, Safeguards } from './delivery.ts';
 import type { Expectation, Reference } from './expectation.ts';
 import type { FoundLock } from './found-lock.ts';
@@ -85,6 +86,8 @@ export interface Begin {
   readonly jobs?: { readonly promise?: Delivery; readonly deadline: Millis };
   /** The lock behind its holds. The judge then infers its attempts and releases from its requests. */
   readonly foundLock?: FoundLock;
+  /** The run asks the user's invariants. `trials`: it has trials of the data, and no holds. `isApart`: the data has a server of its own. */
+  readonly data?: { readonly trials?: true; readonly isApart?: true };
   /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
   readonly unwatched?: true;
   /** The history has a `gap` for every pause of a holder, including pauses of its program. Absent if it has only those of contenders. */
@@ -477,6 +480,7 @@ export type Body =
   | Observed
   | ClockMoved
   | ConversationLine
+  | DataLine
   | End;
 
 /** One line of a history. */

@@ -45,6 +45,7 @@ export const CHECKS = {
   residue: { decides: 'availability', requires: 'no key stays behind', harm: { rank: 9, text: 'a key stays behind' } },
   liveness: { decides: 'availability', requires: 'the lock works again after a fault', harm: { rank: 8, text: 'the lock is not granted' } },
   thresholds: { decides: 'availability', requires: 'no limit is exceeded', harm: { rank: 10, text: 'a threshold is missed' } },
+  data: { decides: 'safety', requires: 'your invariants hold', harm: { rank: 0, text: 'the data goes wrong' } },
   'lost-signal': { decides: 'nothing', requires: 'a holder learns that it lost the lock', harm: undefined },
   coverage: { decides: 'validity', requires: 'faults came while the lock was held and wanted', harm: undefined },
 } as const satisfies Readonly<Record<string, CheckRow>>;
@@ -154,6 +155,7 @@ export const VIOLATIONS = {
   },
   residue: { title: 'It leaves keys behind', advice: undefined, rank: 'plain', cause: 'leftover-key' },
   liveness: { title: 'It stops granting the lock', advice: undefined, rank: 'plain', cause: 'standstill' },
+  data: { title: 'The data goes wrong', advice: undefined, rank: 'plain', cause: undefined },
   thresholds: { title: undefined, advice: undefined, rank: 'plain', cause: 'standstill' },
 } as const satisfies Readonly<Record<`mutual-exclusion:${OverlapClass}` | Exclude<LockCheck, 'mutual-exclusion'>, ViolationRow>>;
 
@@ -171,6 +173,8 @@ export const DUTIES = {
   'let go': 'leftover-key',
   'wake up': 'standstill',
   'deliver as promised': 'broken-promise',
+  // The application owes this one, and not its lock.
+  'keep the data right': 'lost-update',
 } as const satisfies Readonly<Record<string, HuntCauseName>>;
 
 /** Advice fits the servers of the run. */
@@ -457,6 +461,34 @@ export const BREACHES = {
     duty: 'deliver as promised',
     title: 'Two jobs share an idempotency key, so one takes no effect',
     advice: "Give each job its own key, from its data. A queue's job numbers start again when its server loses data.",
+    endsLock: false,
+  },
+  'data:race': {
+    duty: 'keep the data right',
+    title: 'Two calls at once break the data',
+    advice:
+      'Let no other call come between the read and the write that depends on it. Use SELECT … FOR UPDATE in one transaction, a conditional write, or a unique index.',
+    endsLock: false,
+  },
+  'data:stale-holder': {
+    duty: 'keep the data right',
+    title: 'A holder that has lost its lock still changes the data',
+    advice:
+      'Let the store refuse a stale write, and give up the whole call if it does. Use a write that depends on the value that was read, SELECT … FOR UPDATE, or a fencing token.',
+    endsLock: false,
+  },
+  'data:half-done': {
+    duty: 'keep the data right',
+    title: 'A call that is cut short leaves its work half done',
+    advice:
+      'Make its writes in one transaction, or record the work first so that a retry can finish it once. If a repair only needs longer, raise --settle.',
+    endsLock: false,
+  },
+  'data:in-turn': {
+    duty: 'keep the data right',
+    title: 'The invariant fails even when calls run one after the other',
+    advice:
+      'No lock can prevent that. Check the logic of the call, and the invariant itself. If the data only needs longer to catch up, raise --settle.',
     endsLock: false,
   },
 } as const satisfies Readonly<Record<`${LockCheck}:${string}`, BreachRow>>;

@@ -1,5 +1,7 @@
 /** A scenario as data: a story told per topology, of a workload and of steps that each wait for their moment. */
+
 import type { Contract } from './contract.ts';
+import type { DataTrial } from './data.ts';
 import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
 import { effectsOf, type FaultSpec } from './fault-kinds.ts';
@@ -267,6 +269,11 @@ export const wherever = (
 export const isLongWork = (story: Story): boolean => faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
 
 export const hasTrials = ({ steps }: Story): boolean => steps.some((step) => 'trial' in step);
+
+export const dataTrialsIn = ({ steps }: Story): DataTrial[] => steps.flatMap((step) => ('trial' in step && step.trial.data) || []);
+
+/** Such a story has no witness of holds, and is judged by the invariants alone. */
+export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
 
 export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =>
   Math.max(hold[1], ...Object.values(roles).map((role) => role.hold?.[1] ?? 0));

@@ -32,6 +32,11 @@ export interface ServiceOptions {
   readonly jobDeadline?: string;
   /** The time between SIGTERM and SIGKILL for work that outlasts it, such as `30s`. Default: 2 s. */
   readonly grace?: string;
+  /** Its invariants: queries that return true, and shell commands that exit with 0. */
+  readonly verifySql?: readonly string[];
+  readonly verify?: readonly string[];
+  /** How long a false invariant may take to come true. Default: 3 s. */
+  readonly settle?: Millis;
 }
 
 export const SERVICE_OPTIONS = [
@@ -45,7 +50,12 @@ export const SERVICE_OPTIONS = [
   'delivery',
   'jobDeadline',
   'grace',
+  'verifySql',
+  'verify',
+  'settle',
 ] as const satisfies readonly (keyof ServiceOptions)[];
+
+export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean => verify !== undefined || verifySql !== undefined;
 
 /**
  * What shows the holds of a service.

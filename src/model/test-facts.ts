@@ -8,6 +8,7 @@ export interface TestFacts {
   readonly unfinished: readonly string[];
   readonly isOutOfTime: boolean;
   readonly endedBy?: string;
+  readonly data?: DataFacts;
   readonly sweep: {
     readonly requests: number;
     readonly leftOut?: number;
@@ -18,7 +19,24 @@ export interface TestFacts {
   };
 }
 
+export interface DataFaultFacts {
+  readonly trials: number;
+  readonly held: number;
+  readonly isBroken?: true;
+  readonly skipped?: string;
+}
+
+export interface DataFacts {
+  readonly requests: number;
+  readonly faults: Readonly<Record<string, DataFaultFacts>>;
+  readonly doubt?: string;
+  readonly withoutLock?: string;
+  readonly replayOptions?: readonly string[];
+}
+
 export const hasEndedEarly = (facts: TestFacts | undefined): boolean => facts?.isOutOfTime === true || facts?.endedBy !== undefined;
 
 /** A find of the sweep is a run whose scenario has this prefix, and then the name of its trial. */
 export const SWEEP_PREFIX = 'sweep/';
+/** The same for the runs of the data. */
+export const DATA_PREFIX = 'data/';

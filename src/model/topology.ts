@@ -65,6 +65,8 @@ export interface LockServers {
   readonly group?: string;
   /** Maps each `host:port` that Sentinel reports to the address of its link (ioredis' natMap). */
   readonly natMap: Readonly<Record<string, Address>>;
+  /** The server of `--data`. */
+  readonly data?: Address;
   readonly announced?: readonly AnnouncedAddress[];
 }
 

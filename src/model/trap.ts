@@ -11,6 +11,8 @@ export interface TrapSpec {
   readonly shape?: string;
   /** It springs at the `count`-th such request from now on. */
   readonly count: number;
+  /** It lets that request pass, and springs at the next of this shape on the same connection. */
+  readonly followedBy?: string;
   /**
    * - `request`: the request is held back, and the trap springs at once.
    * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has come, or after a moment without one.
@@ -19,8 +21,9 @@ export interface TrapSpec {
   /**
    * - `connection`: it holds back only what follows on the request's connection, in the same direction.
    * - `contender`: it holds back all further traffic between the contender and `nodes`, in both directions and on new connections too.
+   * - `machine`: the same, for all servers. `close` spares the connection of the request.
    */
-  readonly scope: 'connection' | 'contender';
+  readonly scope: 'connection' | 'contender' | 'machine';
 }
 
 /** The request that has sprung a trap, as its line has it. */

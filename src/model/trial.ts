@@ -1,5 +1,6 @@
 /** A trial injects a fault at one request of one contender, and then checks that the lock still works. */
 
+import type { DataTrial } from './data.ts';
 import type { FaultSpec } from './fault-kinds.ts';
 import type { Witness } from './service.ts';
 import type { Millis } from './time.ts';
@@ -89,6 +90,8 @@ export interface Trial {
   readonly sibling?: true;
   /** A second fault, for a moment, at the contender's next request. */
   readonly next?: RequestFault;
+  /** It tests the data of an application. Of the other fields, only `fault` counts then. */
+  readonly data?: DataTrial;
 }
 
 /** The requests that trials aim at, apart from heartbeats. Any request of a new process may matter to its lock, and so may any of an application whose phases are not known. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TestFacts } from '../model/test-facts.ts';
+import type { DataFaultFacts, TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { documentSchema } from './formats/document-schema.ts';
 import { renderGithub } from './formats/github.ts';
@@ -132,4 +132,31 @@ it.each([
   const cards = [made([one]), { runs: [one], skipped: [] }].map(scorecardOf);
   expect(cards.map(({ groups }) => groups[0]?.name)).toEqual([group, group]);
   expect(verdictInWords(one)).toEqual({ word: 'NOT SAFE', remark: expect.stringContaining(words) });
+});
+
+describe('with an invariant', () => {
+  const overlap = { name: 'mutual-exclusion', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;
+  const theft = { name: 'release', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;
+  const paused = run('pause-holder', { mistakes: [], asked: { question: 'holder-paused' }, checks: [overlap] });
+  const cardOf = (pause: DataFaultFacts, runs = [paused]) =>
+    scorecardOf(made([passed('calls-in-turn'), ...runs], { required: ['holder-paused'], data: { requests: 6, faults: { pause } } }));
+
+  it('takes an overlap that the data survives for a pass, and asks for no fence', () => {
+    const { test, answers, groups } = cardOf({ trials: 5, held: 5 });
+    expect([test?.exitCode, answers.find(({ question }) => question === 'the holder is paused')?.label]).toEqual([0, 'the data survives']);
+    expect(groups.flatMap(({ advice }) => advice ?? [])).toEqual([]);
+  });
+
+  it('has no answer while a trial has none', () => {
+    expect(cardOf({ trials: 5, held: 4 }, []).test?.exitCode).toBe(3);
+  });
+
+  it('excuses no broken duty', () => {
+    expect(cardOf({ trials: 5, held: 5 }, [{ ...paused, mistakes: ['release'], checks: [overlap, theft] }]).test?.exitCode).toBe(1);
+  });
+
+  it('says of an application, and only of that, that its data was not checked', () => {
+    const notes = (more: object) => scorecardOf(made([{ ...passed('baseline'), ...more }])).scope.questions.join();
+    expect([{ witness: 'work' }, {}].map((more) => notes(more).includes('Its data was not checked'))).toEqual([true, false]);
+  });
 });

@@ -4,6 +4,7 @@ import type { ClientSupport, ConnectedKind, ServerKind, StartedKind } from './ki
 import { consul } from './kinds/consul/kind.ts';
 import { etcd } from './kinds/etcd/kind.ts';
 import { kubernetes } from './kinds/kubernetes/kind.ts';
+import { mysql } from './kinds/mysql/kind.ts';
 import { other } from './kinds/other/kind.ts';
 import { postgresql } from './kinds/postgresql/kind.ts';
 import { pgbouncer } from './kinds/postgresql/pgbouncer.ts';
@@ -12,7 +13,7 @@ import { redisCluster } from './kinds/redis-cluster/kind.ts';
 import { zookeeper } from './kinds/zookeeper/kind.ts';
 
 /** Those that we start without a command of the user. */
-export const KINDS: readonly ServerKind[] = [redis, redisCluster, etcd, postgresql, pgbouncer, zookeeper, consul, ...kubernetes];
+export const KINDS: readonly ServerKind[] = [redis, redisCluster, etcd, postgresql, pgbouncer, zookeeper, consul, ...kubernetes, mysql];
 
 const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromEntries(
   [...KINDS, other].flatMap((kind) => kind.roles.map((role) => [role, kind] as const)),

@@ -3,10 +3,11 @@
 import { consul } from './kinds/consul/layout.ts';
 import { etcd } from './kinds/etcd/layout.ts';
 import { kubernetes } from './kinds/kubernetes/layout.ts';
+import { mysql } from './kinds/mysql/layout.ts';
 import { other } from './kinds/other/layout.ts';
 import { postgresql } from './kinds/postgresql/layout.ts';
 import { redis } from './kinds/redis/layout.ts';
 import { redisCluster } from './kinds/redis-cluster/layout.ts';
 import { zookeeper } from './kinds/zookeeper/layout.ts';
 
-export const LAYOUTS = [redis, redisCluster, etcd, postgresql, zookeeper, consul, kubernetes, other] as const;
+export const LAYOUTS = [redis, redisCluster, etcd, postgresql, zookeeper, consul, kubernetes, mysql, other] as const;

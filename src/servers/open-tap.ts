@@ -1,8 +1,10 @@
 /** Opens the tap of a cluster in the tap's thread. */
+
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { Cluster } from './cluster.ts';
-import { Tap, type TapOptions } from './links/tap/tap.ts';
+import { Tap, type TapOptions, type TappedLink } from './links/tap/tap.ts';
 import { programOf } from './runtime/package-root.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 
@@ -41,5 +43,12 @@ export const openTap = async (cluster: Cluster, plan: ClusterPlan, options: Omit
   });
   const onFailure = (error: InfrastructureError): void =>
     options.onFailure(thread || crash === undefined ? error : new InfrastructureError(`the tap: ${messageOf(crash)}`, { cause: crash }));
-  return Tap.open(await portToHost(), { ...options, onFailure, servers, links: cluster.links.filter(({ ofContenders }) => ofContenders) });
+  const links: TappedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
+  // The duties of a lock would take the statements on the data for the lock's own.
+  const address = options.keys.recordsAll && cluster.serversFor('').data;
+  if (address) {
+    servers.push({ name: DATA_NODE, role: 'other' });
+    links.push({ name: `contenders>${DATA_NODE}`, from: 'contenders', to: DATA_NODE, address, onSwitch() {} });
+  }
+  return Tap.open(await portToHost(), { ...options, onFailure, servers, links });
 };

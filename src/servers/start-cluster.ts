@@ -8,6 +8,7 @@ import { type Address, type Endpoint, KEY_STORING_ROLES, type NodeRole } from '.
 import { checkReachable } from './check-reachable.ts';
 import type { Cluster, Node } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
+import { OtherServer } from './kinds/other/server.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
 import { type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
@@ -37,6 +38,7 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal, doing }
   const program = (name: string, wanted: NodeRole): Promise<Program> =>
     runtime.program(name, plan.nodes.find(({ role }) => role === wanted) as NodePlan, signal);
   await Promise.all(kinds.map((kind) => kind.check?.(roles, program)));
+  for (const node of [...plan.nodes, plan.dataNode]) if (node?.program) await runtime.program(node.program, node, signal);
   const waits = new Waits(doing);
   await runtime.prepare(plan.nodes, signal);
   await waits.for('Toxiproxy to start', () => runtime.startNamespaces(plan.namespaces, signal));
@@ -58,9 +60,11 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal, doing }
     const context: StartContext = { runtime, plan, links, signal, withRole, start };
     const readiness = ({ name }: StartedKind): string =>
       name === 'other' ? 'the setup of the servers to succeed' : `the ${name} servers to be ready for clients`;
-    const ready = await Promise.all(
-      kinds.map(async (kind) => [kind, await waits.for(readiness(kind), () => kind.start(context))] as const),
-    );
+    const { dataNode } = plan;
+    const [ready] = await Promise.all([
+      Promise.all(kinds.map(async (kind) => [kind, await waits.for(readiness(kind), () => kind.start(context))] as const)),
+      dataNode && waits.for('the server of --data to answer', () => startDataNode(dataNode, runtime, signal)),
+    ]);
     const linksTo = (node: string): Link[] => links.filter(({ to }) => to === node);
     await waits.for('the servers to answer a probe', () =>
       Promise.all(all.map(({ name, server }) => server.prepareLinks?.(linksTo(name), runtime, signal))),
@@ -107,6 +111,14 @@ const connect = (runtime: Runtime, { name, role, namespace, port }: NodePlan): N
   server: kindOf(role).connect(name, runtime.address(namespace, port)),
   runs: async () => (await runtime.state(name)) === 'running',
 });
+
+const startDataNode = async (plan: NodePlan, runtime: Runtime, signal: AbortSignal): Promise<void> => {
+  await runtime.startNodes([plan], signal);
+  const node = connect(runtime, plan);
+  await using server = node.server;
+  if (server instanceof OtherServer) server.startedBy(runtime);
+  await answered(node, runtime, READY_LIMIT, signal);
+};
 
 const connectExternal = ({ name, role, endpoint }: ExternalNode): Node => ({
   name,
@@ -207,10 +219,12 @@ class StartedCluster implements Cluster {
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
     const ownLinks = this.links.filter((link) => link.from === contender);
     const own = ownLinks.length > 0 ? ownLinks : this.links.filter((link) => link.from === 'contenders');
+    const { dataNode } = this.#plan;
     const keeping = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
       {
         nodes: own.filter(({ to }) => keeping.has(to)).map((link) => ({ name: link.to, address: link.address })),
+        ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
         sentinels: [],
         natMap: {},
         announced: this.#stackAddresses.announced(own),

@@ -6,6 +6,7 @@ import { openPostgresTap } from './kinds/postgresql/tap/postgres-tap.ts';
 import { openRedisTap } from './kinds/redis/tap/redis-tap.ts';
 import { zookeeperTap } from './kinds/zookeeper/tap.ts';
 import type { KindTaps } from './links/tap/tap-host.ts';
+import { openRecognisedTap } from './recognised-tap.ts';
 
 /** By role. The tap counts bursts on all other servers. */
 export const KIND_TAPS: KindTaps = {
@@ -19,6 +20,7 @@ export const KIND_TAPS: KindTaps = {
   standby: openPostgresTap,
   pooled: openPostgresTap,
 
+  other: openRecognisedTap,
   member: etcdTap,
   'lone-member': etcdTap,
   peer: consulTap,

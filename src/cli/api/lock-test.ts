@@ -14,7 +14,8 @@ export interface LockTestRequest extends ServiceOptions, ContractFlags {
   readonly require?: readonly string[];
   readonly ignore?: readonly string[];
   readonly for?: Millis;
-  readonly on?: TopologyKind;
+  readonly on?: TopologyKind | 'mysql';
+  readonly data?: string;
   readonly ttl?: Millis;
   readonly env?: Readonly<Record<string, string>>;
   readonly setup?: string;

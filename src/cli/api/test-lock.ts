@@ -22,6 +22,8 @@ interface LockOptions extends ServiceOptions, ContractFlags {
   readonly env?: Readonly<Record<string, string>>;
   /** A shell command that prepares the servers of each run, such as a migration. */
   readonly setup?: string;
+  /** A server for the data, beside those of the lock: `postgresql`, `mysql`, or a start command. */
+  readonly data?: string;
   /** Where its servers run. Default: in Docker if an engine answers, else as processes of this machine. */
   readonly infra?: 'auto' | 'docker' | 'local';
 }
@@ -41,7 +43,7 @@ export type LockToTest = LockOptions &
         readonly command: readonly [program: string, ...words: string[]];
         readonly module?: never;
         /** The servers that it needs. */
-        readonly on: TopologyKind;
+        readonly on: TopologyKind | 'mysql';
       }
   );
 
@@ -108,6 +110,10 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   delivery: [`one of ${DELIVERIES.join(', ')}`, (value) => DELIVERIES.some((promise) => promise === value)],
   jobDeadline: ["a time, such as '2m'", (value) => typeof value === 'string'],
   grace: ["a time, such as '30s'", (value) => typeof value === 'string'],
+  data: ["'postgresql', 'mysql' or a start command", (value) => typeof value === 'string'],
+  verifySql: ['a list of queries', isNames],
+  verify: ['a list of shell commands', isNames],
+  settle: wholeNumberFrom(0),
   callAnswer: ['the text of a body', (value) => typeof value === 'string'],
 };
 

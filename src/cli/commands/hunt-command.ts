@@ -21,7 +21,8 @@ import { planRun } from '../../run/planning/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { addContractOptions, contractIn } from '../contract-options.ts';
-import { CUSTOM_LOCK_SERVERS, loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
+import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
+import { addDataOption } from '../data-options.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { handBack } from '../hunt/hand-back.ts';
 import { addBedOptions, addEnvOption, addTimeOption, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
@@ -41,7 +42,7 @@ import type { CommandContext } from '../run/run-context.ts';
 import { withDefaults } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
-import { addServiceOptions, ON } from './run-options.ts';
+import { addServiceOptions, ON, onlyServers } from './run-options.ts';
 
 /** The parts of a hunt, in their order. */
 const PARTS = ['single', 'further', 'drawn'] as const;
@@ -142,7 +143,7 @@ export const addHuntCommand = (program: Command, run: Command, scenarios: readon
     .description('Try every fault at every request of a lock, and write a small scenario for each bug')
     .optionsGroup('Most used:')
     .option('-l, --lock <name>', 'the lock: a module of your own (./lock.mjs), or a built-in one', offering(lockNames, names))
-    .option('--on <servers>', ON, oneOf('--on', CUSTOM_LOCK_SERVERS));
+    .option('--on <servers>', ON, onlyServers);
   addTimeOption(addEnvOption(huntCommand))
     .option('--resume', 'continue the last hunt in this folder')
     .optionsGroup('What to look for:')
@@ -161,7 +162,7 @@ export const addHuntCommand = (program: Command, run: Command, scenarios: readon
     .option('--seed <text>', 'repeat the schedules of a hunt; default: a new seed')
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'));
-  addBedOptions(addContractOptions(addServiceOptions(huntCommand))).action((typed: Partial<HuntFlags>) => {
+  addBedOptions(addContractOptions(addDataOption(addServiceOptions(huntCommand)))).action((typed: Partial<HuntFlags>) => {
     for (const name of typed.ignore ?? []) if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
     const configured = withConfiguration({ flags: typed, command }, readConfiguration(run.options, scenarios));
     const flags: HuntFlags = withDefaults(configured.flags);

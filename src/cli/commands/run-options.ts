@@ -2,9 +2,13 @@
 
 import { type Command, Option } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { DATABASES } from '../../model/data.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
+import { UsageError } from '../../model/errors.ts';
+import { isSameKindOfServer } from '../../model/topology.ts';
 import { addContractOptions } from '../contract-options.ts';
 import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
+import { addDataOptions, MYSQL } from '../data-options.ts';
 import {
   acceptance,
   anyText,
@@ -38,7 +42,20 @@ const REDIS_SERVERS: Readonly<Record<string, string>> = {
   cluster: 'cluster (Redis Cluster)',
 };
 
-export const ON = `the servers to start for your lock: ${CUSTOM_LOCK_SERVERS.map((name) => REDIS_SERVERS[name] ?? name).join(', ')}`;
+const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, MYSQL];
+
+/** A later `--on` may replace one for the same kind of server, as in a script with a default. @throws UsageError */
+export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string): string => {
+  const on = oneOf('--on', ON_CHOICES)(text);
+  const [one, other] = [earlier, on].map((name) => CUSTOM_LOCK_SERVERS.find((kind) => kind === name));
+  if (earlier === undefined || earlier === on || (one && other && isSameKindOfServer(one, other))) return on;
+  const database = DATABASES.find((name) => on.startsWith(name) || earlier.startsWith(name)) ?? 'postgresql';
+  throw new UsageError(`--on is given twice, as ${earlier} and ${on}, and names only the servers of the lock`, {
+    hint: `For a second server with the data, write --on ${earlier.startsWith(database) ? on : earlier} --data ${database}.`,
+  });
+});
+
+export const ON = `the servers to start for your lock: ${ON_CHOICES.map((name) => REDIS_SERVERS[name] ?? name).join(', ')}`;
 
 const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =>
   run
@@ -52,7 +69,7 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
         names,
       ),
     )
-    .option('--on <servers>', ON, oneOf('--on', CUSTOM_LOCK_SERVERS))
+    .option('--on <servers>', ON, onlyServers)
     .option(
       '--env <name[=value]>',
       'a variable to pass to your lock; may be repeated. {host}, {port}, {server}, {folder} and {listen} are filled in, also in its command and in NAME=@file',
@@ -184,6 +201,7 @@ const addOutputOptions = (run: Command): Command =>
 export const addRunOptions = (run: Command, scenarioNames: ScenarioNames): Command => {
   addCommonOptions(run, scenarioNames);
   addServiceOptions(run);
+  addDataOptions(run);
   addOwnServerOptions(run);
   addSelectionOptions(run, scenarioNames);
   addWorkloadOptions(run);

@@ -13,6 +13,8 @@ export interface Starter {
   readonly servers?: string;
   /** The arguments of `test` and `run`. */
   readonly run: string;
+  /** It is an application with a bug to find. Its options are in a configuration file. */
+  readonly lesson?: string;
 }
 
 const program = (command: string, on = 'single'): string => `--on ${on} -- ${command}`;
@@ -162,6 +164,13 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     uses: 'a scheduled job behind ShedLock, on PostgreSQL',
     prepare: MAVEN,
     run: `--once-per 3s ${program(java('Worker'), 'postgresql')}`,
+  },
+  checkout: {
+    files: ['shop.py', 'redlock-chaos.yaml'],
+    uses: "redis-py's lock, and its stock in PostgreSQL",
+    prepare: "pip install redis 'psycopg[binary]'",
+    run: '',
+    lesson: 'It oversells, and the test shows how. The comment in `buy` has the remedy.',
   },
   module: {
     files: ['lock.mjs'],

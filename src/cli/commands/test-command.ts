@@ -22,6 +22,9 @@ const SHOWN: Readonly<Record<string, string>> = {
   '--env': 'a variable for your lock',
   '--setup': 'prepares the servers, such as a migration',
   '--load': 'makes a service take its lock',
+  '--data': 'a database beside --on: postgresql, mysql',
+  '--verify-sql': 'a query that is true while the data is right',
+  '--verify': 'the same as a command that exits with 0',
   '--report': 'html, junit, markdown, json, github',
 };
 

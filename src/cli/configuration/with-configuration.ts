@@ -26,7 +26,7 @@ export const withConfiguration = (
   if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !names.includes(name));
   if (remaining.scenario) remaining.scenario = remaining.scenario.filter((name) => !typed.flags.skip?.includes(name));
   // Another lock: what belongs to the configured one does not concern it.
-  if (typed.flags.lock) for (const option of ['on', ...SERVICE_OPTIONS] as const) delete remaining[option];
+  if (typed.flags.lock) for (const option of ['on', 'data', ...SERVICE_OPTIONS] as const) delete remaining[option];
   const isBuiltIn = typed.flags.lock && !typed.flags.lock.some(isModule);
   // Other servers.
   if (anyServerOption(typed.flags)) for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];

@@ -29,7 +29,7 @@ import { describeStack, withImages } from '../external-servers/compose-servers.t
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { isModule } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';
-import { anyServerOption, type RunFlags } from '../run-flags.ts';
+import { anyServerOption, type RunFlags, setsUpAsProgram } from '../run-flags.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
 /** The values of `--on`. */
@@ -58,14 +58,16 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
     });
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
-  // The servers of `--server` run their setup themselves.
-  const setup = !option && flags.setup !== undefined && { setup: flags.setup };
+  const setup = {
+    ...(setsUpAsProgram(flags) && flags.setup !== undefined && { setup: flags.setup }),
+    ...(flags.data !== undefined && { data: flags.data }),
+  };
   if (isProgram) return [{ kind: 'program', command, ...(service && { service }), ...setup }];
   return [...new Set(files.map((file) => resolve(file)))].map((file) => ({ kind: 'module', file, ...setup }));
 };
 
 /** A path, or a name on the PATH. */
-const checkProgram = (program: string): void => {
+export const checkProgram = (program: string): void => {
   // The first kill would show this too, but only after containers were started that the test cannot remove.
   if (/^docker(?:-compose)?$/.test(basename(program)))
     throw new UsageError(`${program}: a container is a child of the Docker daemon, so no pause or kill would reach it`, {
@@ -149,7 +151,7 @@ const loadOnOpaqueServer = async (
   return customLockDefinition(await measureOpaqueLock(source, options));
 };
 
-const serversFor = async (
+export const serversFor = async (
   source: Source,
   environment: Readonly<Record<string, string>>,
   possible: readonly TopologyKind[],

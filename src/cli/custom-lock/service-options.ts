@@ -4,7 +4,7 @@ import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.t
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
-import { LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
+import { hasInvariant, LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
 import { routeOf } from '../../run/application/work-address/call-route.ts';
 import { checkFreePorts } from '../../run/testbed/placeholder-checks.ts';
 import { flagOf } from '../renamed-options.ts';
@@ -12,7 +12,20 @@ import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
 /** The options as they are typed. */
 export const wordsOfService = (options: ServiceOptions): string[] =>
-  SERVICE_OPTIONS.flatMap((name) => [options[name] ?? []].flat().flatMap((value) => [flagOf(name), value]));
+  SERVICE_OPTIONS.flatMap((name) =>
+    [options[name] ?? []].flat().flatMap((value) => [flagOf(name), typeof value === 'number' ? `${value / 1_000}s` : value]),
+  );
+
+const checkInvariants = (flags: RunFlags): void => {
+  for (const name of ['verify', 'verifySql'] as const)
+    if (flags[name]?.some((text) => text.trim() === '')) throw new UsageError(`${flagOf(name)}: it is empty`);
+  if (flags.settle !== undefined && !hasInvariant(flags))
+    throw new UsageError('--settle is the time for an invariant, and none is given', { hint: 'Add --verify-sql or --verify.' });
+  if (hasInvariant(flags) && flags.infra === 'external')
+    throw new UsageError('each trial of an invariant needs fresh data, and your servers run already', {
+      hint: "Let the test start them: --on, --data, --server 'COMMAND' or --stack.",
+    });
+};
 
 const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
 
@@ -45,6 +58,7 @@ export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): S
     });
   if (command.length === 0 || (first === undefined && !hasServicePlaceholder)) return undefined;
   if (load?.trim() === '') throw new UsageError('--load: it names no command');
+  checkInvariants(flags);
   checkFreePorts(source, templates);
   if (key !== undefined && (key === '' || key.split('*').length > 2))
     throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, { hint: "Such as --key 'order:*'." });

@@ -3,9 +3,10 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
-import type { Source } from '../../model/custom-lock.ts';
+import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
+import { hasInvariant } from '../../model/service.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
 import { newProject } from '../../run/testbed/choose-mode.ts';
 import { checkNamesServer } from '../../run/testbed/placeholder-checks.ts';
@@ -18,6 +19,7 @@ import { type InspectedServer, inspectServers } from '../../servers/kinds/redis/
 import { tryCommands } from '../../servers/kinds/redis/external/run-keys.ts';
 import { readProject } from '../../servers/runtime/stack/project.ts';
 import { untilAnswered } from '../../servers/until-answered.ts';
+import { MYSQL } from '../data-options.ts';
 import { names } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';
 import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.ts';
@@ -31,7 +33,10 @@ type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock
 /** The servers that the user named, if any. @throws UsageError if they cannot be used, or an option is missing */
 export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
   const { infra, nodes, server, servers, yes, env = {}, lock = [], setup } = flags;
-  const startsServers = server ? server.some(isServerCommand) : source !== undefined && !servers && infra !== 'external';
+  const startsServers =
+    source?.setup !== undefined
+      ? infra !== 'external' && (!servers || source.data !== undefined || hasInvariant(serviceOptionsOf(source)))
+      : server?.some(isServerCommand);
   if ((setup ?? source?.setup) !== undefined && !startsServers)
     throw new UsageError('--setup prepares servers that a run starts for your own lock, and there are none', {
       hint: servers ? 'Make it a setup service of the compose file.' : "Use it with --on or --server 'COMMAND', or leave it out.",
@@ -44,7 +49,7 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
   const placeholders = (): string[] => namesIn(textsOf(source, templatesOf(env, true)));
   const usersServers: UsersServers | undefined = servers
     ? { kind: 'compose', ...stackFor(readProject(servers), placeholders()) }
-    : server && readServerOption(server, infra, yes === true, setup);
+    : server && readServerOption(server, infra, yes === true, source?.setup === undefined ? setup : undefined);
   if (usersServers) {
     // A module gets the addresses as arguments.
     if (lock.length === 0) checkNamesServer(placeholders(), serverNamesOf(usersServers));
@@ -62,6 +67,7 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
 };
 
 const readServerOption = (server: readonly string[], infra: RunFlags['infra'], yes: boolean, setup: string | undefined): UsersServers => {
+  if (server.join() === MYSQL) return { kind: MYSQL, servers: [{ name: MYSQL }] };
   if (!server.some(isServerCommand)) return { kind: 'external', servers: readRunningServers(server, yes) };
   if (infra === 'docker')
     throw new UsageError('--server: a command starts its server on this machine, and --infra docker in containers', {

@@ -52,11 +52,11 @@ const unusedFile = (name: string): string => {
 };
 
 /** A value with nothing but placeholders is no secret. */
-const isShown = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
+export const isNoSecret = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
 
 /** A variable that is passed by its name alone is not filled in, so the user must type this value again. */
 const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
-  on === 'other' || (!isShown(value) && process.env[name] !== value && (value.startsWith('@') || namesIn([value]).length > 0));
+  on === 'other' || (!isNoSecret(value) && process.env[name] !== value && (value.startsWith('@') || namesIn([value]).length > 0));
 
 const promiseOptions = ({ permits, readWrite, reentrant, leader, oncePer }: Contract = MUTEX): string[] => [
   ...(permits ? ['--permits', String(permits)] : []),
@@ -77,12 +77,13 @@ const optionsFor = (
   return [
     ...compose,
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
+    ...(source.data === undefined ? [] : ['--data', source.data]),
     ...promiseOptions(contract),
     ...(setup === undefined ? [] : ['--setup', setup]),
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [
       '--env',
-      isBlank([variable, value], on) ? `${variable}=…` : isShown(value) ? `${variable}=${value}` : variable,
+      isBlank([variable, value], on) ? `${variable}=…` : isNoSecret(value) ? `${variable}=${value}` : variable,
     ]),
     ...(source.kind === 'program' ? wordsOfService(source.service ?? {}) : []),
     ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),

@@ -1,4 +1,6 @@
 /** Chooses the runs of a command line. The preflights of custom locks run here. */
+
+import { rmSync } from 'node:fs';
 import type { Source } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -12,6 +14,7 @@ import { onlyRuns } from '../selection/last-failed.ts';
 import { partOf } from '../selection/part-of-cells.ts';
 import { selectReplay } from '../selection/replay.ts';
 import type { Selection } from '../selection/selection.ts';
+import { preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
 import type { CommandContext } from './run-context.ts';
 
 /** Two for the preflight, and two for each of the first runs. */
@@ -48,7 +51,11 @@ export const chooseRuns = async (
   context: CommandContext,
 ): Promise<Selection> => {
   const { flags, signal } = context;
-  const preflights = sources.map((source) => (chosen: readonly Scenario[]) => preflightOf(source, chosen, context, signal));
+  const preflights = sources.map((source) => async (chosen: readonly Scenario[]) => {
+    const data = await preflightOfData(source, context, signal);
+    if (data) rmSync(data.result.folder, { recursive: true, force: true });
+    return verifiedAfterRuns(await preflightOf(source, chosen, context, signal), data?.calls);
+  });
   const requested = flags.replay === undefined ? await cellsOf(flags, scenarios, preflights) : selectReplay(flags.replay, flags);
   return recordSelection(flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested, context);
 };

@@ -56,8 +56,8 @@ const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Comman
     if (line !== undefined) say(line);
 };
 
-const deploymentOf = async (
-  { infra, usersServers, composeFile }: Selection,
+export const deploymentOf = async (
+  { infra, usersServers, composeFile }: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
   { flags: { yes, publishAddress }, say, signal }: CommandContext,
 ): Promise<Deployment> => ({
   usersServers:

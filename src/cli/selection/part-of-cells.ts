@@ -22,6 +22,9 @@ const DECIDING = [
   'accept',
   'threshold',
   'baseline',
+  'data',
+  'verifySql',
+  'verify',
 ] as const satisfies readonly (keyof RunFlags)[];
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
@@ -74,3 +77,10 @@ export const partOf = (cells: readonly Cell[], trials: number, flags: RunFlags &
     shard: { index, total, options: decidingOptions(flags), runs },
   };
 };
+
+/** A part of a test that has only trials of the data. */
+export const partWithoutRuns = (flags: RunFlags & Required<Pick<RunFlags, 'shard'>>): Shard => ({
+  ...flags.shard,
+  options: decidingOptions(flags),
+  runs: [],
+});

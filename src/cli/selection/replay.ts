@@ -65,7 +65,7 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
   const { scenario, lock: name, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
-  const setup = flags.setup !== undefined && !anyServerOption(flags) && { setup: flags.setup };
+  const setup = flags.setup !== undefined && (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
   const lock = customLock ? customLockDefinition({ ...customLock, source: { ...customLock.source, ...setup } }) : name;
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
   const modules = customLock?.source.kind === 'module' ? [customLock.source.file] : [];

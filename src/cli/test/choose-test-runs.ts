@@ -1,8 +1,11 @@
 /** Chooses the scenarios of `test`, each on the form of the servers that it needs. The preflight runs here. */
 
+import { askedBy } from '../../model/asked-by.ts';
 import { applicationOf, type Source } from '../../model/custom-lock.ts';
+import type { CallProfile } from '../../model/data.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import type { QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { can } from '../../model/topology.ts';
@@ -11,15 +14,18 @@ import { slowCopyScenarios } from '../../run/application/stories/slow-copy.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { modeFor } from '../../run/testbed/deployment.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { preflightOf, recordSelection } from '../run/choose-runs.ts';
+import { verifiedAfterRuns } from '../run/data-preflight.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { cellsOf } from '../selection/cells.ts';
 import { chooseScenarios } from '../selection/choose-scenarios.ts';
 import type { Selection } from '../selection/selection.ts';
+import { whyNoSweep } from './why-no-sweep.ts';
 
 /** A client that waits for a Sentinel or a cluster may never give up. */
 const FIT_LIMIT: Millis = 30_000;
@@ -52,18 +58,39 @@ const withOneRedis = async (
   return lock;
 };
 
+/** What the test of the data means for the scenarios. */
+export interface DataShare {
+  /** Each scenario ends with the invariants. */
+  readonly calls?: CallProfile;
+  /** Its trials answer these questions. */
+  readonly asked?: readonly QuestionId[];
+}
+
+/** The sweep judges the duties under these faults, and the outcome the rest. */
+const isAskedOfData = ({ scenario, story, topology }: RunPlan, asked: readonly QuestionId[]): boolean => {
+  const question = askedBy(scenario.stories[topology] ?? story, topology)?.question;
+  return question !== undefined && asked.includes(question);
+};
+
 /** `signal`: also aborts at the time limit. */
 export const chooseTestRuns = async (
   source: Source,
   catalogue: readonly Scenario[],
   context: CommandContext,
   signal: AbortSignal,
+  { calls, asked = [] }: DataShare,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { flags } = context;
   const { scenarios } = await chooseScenarios({ ...flags, hasCustomLock: true }, catalogue);
-  const lock = await withOneRedis(await preflightOf(source, scenarios, context, signal), catalogue, context, signal);
+  const lock = verifiedAfterRuns(
+    await withOneRedis(await preflightOf(source, scenarios, context, signal), catalogue, context, signal),
+    calls,
+  );
   const all = await cellsOf(flags, [...catalogue, ...slowCopyScenarios(applicationOf(lock.customLock?.traits))], [async () => lock]);
+  const isSwept = whyNoSweep(lock, flags) === undefined;
   // A built-in threshold measures the machine as much as the lock, and a missed one is no bug.
-  const cells = all.cells.filter(({ plan }) => !(catalogue.includes(plan.scenario) && dependsOnTiming(plan.story)));
+  const cells = all.cells.filter(
+    ({ plan }) => !(catalogue.includes(plan.scenario) && (dependsOnTiming(plan.story) || (isSwept && isAskedOfData(plan, asked)))),
+  );
   return { lock, selection: recordSelection({ ...all, cells }, context) };
 };

@@ -1,4 +1,5 @@
 /** Makes the runs of a `testLock` as `redlock-chaos run` or `test` does, and returns their results. */
+
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -7,9 +8,10 @@ import { storyOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { LockTestAnswer, LockTestRequest } from '../api/lock-test.ts';
+import { dataServerIn } from '../data-options.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import { runAll } from '../run/run-all.ts';
-import { ALL, DEFAULTS } from '../run-flags.ts';
+import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { bugNamed, questionNamed } from '../test-options.ts';
 import { testAll } from './test-all.ts';
 
@@ -27,7 +29,14 @@ export const runForTest = async (request: LockTestRequest, scenarios: readonly S
     async failed() {},
   };
   const reasons = Object.fromEntries(Object.entries(accept).flatMap(([name, reason]) => (reason === undefined ? [] : [[name, reason]])));
-  const flags = { ...DEFAULTS, ...options, scenario, accept: reasons, ...(module && { lock: module }) };
+  const { on: _, data, ...rest } = options;
+  const flags = {
+    ...rest,
+    ...withDefaults({ ...(options as Partial<RunFlags>), ...(data !== undefined && { data: dataServerIn(data) }) }),
+    scenario,
+    accept: reasons,
+    ...(module && { lock: module }),
+  };
   const quietly = { outputOf: async () => output, isRemembered: false };
   if (!request.scenarios) {
     const rules = { require: (flags.require ?? []).map(questionNamed), ignore: (flags.ignore ?? []).map(bugNamed) };

@@ -9,14 +9,16 @@ import { waitsForLongLease } from '../../run/planning/lease-time.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import { outputOf } from '../output/run-output.ts';
+import { preflightOfData } from '../run/data-preflight.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
 import { jobsOf, retriesOf } from '../run-flags.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import type { TestFlags } from '../test-options.ts';
-import { chooseTestRuns } from './choose-test-runs.ts';
+import { chooseTestRuns, type DataShare } from './choose-test-runs.ts';
 import { makeTestRuns } from './make-test-runs.ts';
+import { testData } from './test-data.ts';
 import { TestRecord } from './test-record.ts';
 
 /** `command`: the program of the lock. Resolves to the exit code. */
@@ -37,11 +39,15 @@ export const testAll = async (
   const output = await options.outputOf(flags, { trials: 1, isCustomLock: true, aside: (write) => progress.aside(write) });
   using deadline = withDeadline(timeLimit, signal);
   const record = new TestRecord(flags, context);
-  try {
-    const { lock, selection } = await chooseTestRuns(source, scenarios, context, deadline.signal);
+  const testLock = async (signal: AbortSignal, data: DataShare = {}): Promise<void> => {
+    const { lock, selection } = await chooseTestRuns(source, scenarios, context, signal, data);
     const prepared = await prepareRuns(selection, context);
     const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
-    await makeTestRuns(prepared, { lock, jobs, retries, record, signal: deadline.signal }, context);
+    await makeTestRuns(prepared, { lock, jobs, retries, record, signal }, context);
+  };
+  try {
+    const data = await preflightOfData(source, context, deadline.signal);
+    await (data ? testData(data, { record, testLock, signal: deadline.signal }, context) : testLock(deadline.signal));
   } catch (error) {
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
     if (error instanceof StoppedWorkError) record.endWithPreflight(error.result);

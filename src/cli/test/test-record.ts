@@ -5,10 +5,11 @@ import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
-import { SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { DATA_PREFIX, type DataFacts, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { LABELS } from '../../report/scorecard/answers.ts';
+import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
 import { scoredRun, statusInTest } from '../../report/scorecard/scored-run.ts';
 import type { RunOutcome } from '../../report/terminal/batch-progress.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
@@ -40,6 +41,7 @@ export class TestRecord {
   readonly bugs = new Set<string>();
   /** Their trials count as left. */
   #spoiledFinds = 0;
+  #data: DataFacts | undefined;
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor({ require: required = [], ignore: ignored = [] }: TestFlags, context: Pick<CommandContext, 'record' | 'clock' | 'say'>) {
@@ -66,6 +68,8 @@ export class TestRecord {
       return;
     }
     record.add(result, this.#cells?.indexOf(cell) ?? 0);
+    // The invariant decides whether an overlap is a bug.
+    if (this.#data && isOnlyOverlap(result)) return;
     this.#announce(result);
     if (isStopping || !endsTest(result, cell.plan.story, this.rules.ignored)) return;
     this.#endingRun = result;
@@ -86,10 +90,39 @@ export class TestRecord {
     }
     const step = story.steps.at(-1);
     const asked = isShrunk && step && 'trial' in step && askedByTrial(step.trial);
-    const run = { ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) };
+    this.#addFind({ ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) });
+  }
+
+  #addFind(run: RunResult): void {
     writeResult(run);
     this.#finds.set(run.folder, run);
     this.#announce(run);
+  }
+
+  /** `inTurn`: the run in which the invariant held for calls in turn. */
+  beginData(inTurn: RunResult, replayOptions: readonly string[]): void {
+    this.#context.record.seed = inTurn.seed;
+    this.#finds.set(inTurn.folder, inTurn);
+    this.#data = { requests: 0, faults: {}, replayOptions };
+  }
+
+  addDataFind(result: RunResult, trial: string): void {
+    this.#addFind({ ...result, scenario: `${DATA_PREFIX}${trial}` });
+  }
+
+  setData(facts: DataFacts): void {
+    this.#data = { ...this.#data, ...facts };
+  }
+
+  get hasScenarios(): boolean {
+    return this.#cells !== undefined;
+  }
+
+  /** Only the data is tested. */
+  skipLock(reason: string): void {
+    this.expect([]);
+    this.skipSweep(reason);
+    this.#data &&= { ...this.#data, withoutLock: reason };
   }
 
   setSweep({ sweep, doubt }: HuntTally): void {
@@ -118,6 +151,7 @@ export class TestRecord {
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
       unfinished: namesOf((cell) => !counts(this.#finished.get(cell))) ?? ['the scenarios'],
       isOutOfTime,
+      ...(this.#data && { data: this.#data }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
       sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#spoiledFinds) },
     };

@@ -84,6 +84,7 @@ export const explainWithoutOverlap = (judged: JudgedChecks, passFacts: PassFacts
     return [...causes, ...effects.slice(0, causes.length > 0 ? 1 : undefined)];
   }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
+  if (verdict === 'holds' && narrator.facts.run.begin.data?.trials) return ['The invariants held after every call.'];
   if (verdict === 'holds') return describePass(checks, passFacts, narrator);
   const lost = findingsOf(checks, 'coverage').find(isLoss);
   if (!lost || verdict !== 'inconclusive') return ['This run proves nothing; the doubts say why.'];

@@ -93,7 +93,16 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
   return findings
     .flatMap(({ breach, text }): Mistake[] =>
       breach
-        ? [{ kind: 'bug', name: breach.name, title: BREACHES[breach.name]?.title ?? breach.name, advice: breach.advice, breach, text }]
+        ? [
+            {
+              kind: 'bug',
+              name: breach.name,
+              title: breach.title ?? BREACHES[breach.name]?.title ?? breach.name,
+              advice: breach.advice,
+              breach,
+              text,
+            },
+          ]
         : [],
     )
     .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index)

@@ -2,9 +2,11 @@
  * Fills in the placeholders of a custom lock, such as `{host}` and `{listen}`: in its command, in `--load`, in the values of `--env`, and in the files
  * that `--env NAME=@file` names. All other braces stay as they are.
  */
+
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { CustomLockAssignment, Source, Templates } from '../../model/custom-lock.ts';
+import { type CustomLockAssignment, type Source, serviceOptionsOf, type Templates } from '../../model/custom-lock.ts';
+import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN } from '../../model/service.ts';
 import type { LockServers, TopologyKind } from '../../model/topology.ts';
@@ -71,7 +73,7 @@ export const textsOf = (source: Source | undefined, { variables, files }: Templa
 
 /** The shell commands that run beside the program. */
 export const scriptsOf = (source: Source): string[] =>
-  [source.setup ?? [], source.kind === 'program' ? (source.service?.load ?? []) : []].flat();
+  [source.setup ?? [], serviceOptionsOf(source).load ?? [], serviceOptionsOf(source).verify ?? []].flat();
 
 /** `host:port`, the host and the port of a URL, or of the first address in a list. */
 const partsOf = (address: string): string[] => /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
@@ -87,11 +89,15 @@ const serverValues = (on: TopologyKind, links: Links): ((name: string) => string
   );
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
   const isShrunk = on !== 'other' && names.length === 1;
-  return (name) => values.get(name) ?? (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
+  const { data } = servers;
+  const ofData = new Map(
+    data && serverPlaceholders([DATA_NODE], false).map((name, index) => [name, partsOf(`${data.host}:${data.port}`)[index]]),
+  );
+  return (name) => ofData.get(name) ?? values.get(name) ?? (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
 };
 
 interface Links {
-  readonly servers: Pick<LockServers, 'nodes'>;
+  readonly servers: Pick<LockServers, 'nodes' | 'data'>;
   readonly addresses: ClientAddresses;
 }
 

@@ -37,6 +37,9 @@ const accepts = async (port: string, host: string): Promise<boolean> => {
 
 const lastLineIn = (text: string): string | undefined => text.trimEnd().split('\n').at(-1)?.trim().slice(0, 300) || undefined;
 
+/** Nine digits fit any integer column, and no number is a part of another. */
+export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
+
 export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
   readonly #output: number;
@@ -79,8 +82,7 @@ export class ServiceProcess implements AsyncDisposable {
   async load(onSubmit: (job: string) => void = () => {}): Promise<string | undefined> {
     const { load, environment } = this.#options;
     if (load === undefined) return undefined;
-    // Nine digits fit any integer column, and no number is a part of another.
-    const job = String(randomInt(1e8, 1e9));
+    const job = newJobNumber();
     const child = spawn('/bin/sh', ['-c', load.replaceAll(JOB, job)], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
     let printed = '';
     for (const stream of [child.stdout, child.stderr])

@@ -26,6 +26,25 @@ export const testFactsSchema = z.object({
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
   endedBy: z.exactOptional(z.string().describe('the scenario that showed a bug without a fault, which ended the test')),
+  data: z.exactOptional(
+    z
+      .object({
+        requests: count.describe('the requests of one call; 0 if the invariants were only asked after each scenario'),
+        faults: z.record(
+          z.string(),
+          z.object({
+            trials: count,
+            held: count.describe('the trials after which every invariant held'),
+            isBroken: z.exactOptional(z.literal(true).describe('a trial has broken an invariant, also on fresh servers')),
+            skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
+          }),
+        ),
+        doubt: z.exactOptional(z.string().describe('why the last trial without an answer has none')),
+        replayOptions: z.exactOptional(names('the options that `run --replay` needs for a find')),
+        withoutLock: z.exactOptional(z.string().describe('why no scenario ran')),
+      })
+      .describe('present with --verify or --verify-sql'),
+  ),
   sweep: z.object({
     requests: count,
     leftOut: z.exactOptional(count.describe('further requests, which got no faults since a phase has at most eight')),
@@ -48,6 +67,7 @@ const proofLine = z.looseObject({
 });
 
 const breach = z.looseObject({
+  title: z.exactOptional(z.string().describe('the mistake, where the proof names it more closely than `name`')),
   name: nameOf<BreachName>('such as release:foreign-delete'),
   advice: z.string().describe('what to change'),
   proof: z.array(proofLine).describe('in the order of time'),

@@ -1,9 +1,10 @@
 /** Merges the parts of a sharded command, and names the runs that are missing. */
+import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Shard, SharedRun } from '../../model/shard.ts';
-import { SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { DATA_PREFIX, type DataFacts, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';
 
@@ -93,12 +94,21 @@ const joinSweeps = (one: TestFacts['sweep'], other: TestFacts['sweep']): TestFac
   };
 };
 
+const joinData = (one: DataFacts, other: DataFacts): DataFacts => {
+  const faults = Object.entries(one.faults).map(([fault, own]) => {
+    const more = other.faults[fault] ?? { trials: 0, held: 0 };
+    return [fault, { ...own, ...more, trials: own.trials + more.trials, held: own.held + more.held }];
+  });
+  return { ...other, ...one, faults: Object.fromEntries(faults) };
+};
+
 const joinTests = (one: TestFacts, other: TestFacts): TestFacts => ({
   ...other,
   ...one,
   occasional: [...one.occasional, ...other.occasional],
   unfinished: [...one.unfinished, ...other.unfinished],
   isOutOfTime: one.isOutOfTime || other.isOutOfTime,
+  ...(one.data && other.data && { data: joinData(one.data, other.data) }),
   sweep: joinSweeps(one.sweep, other.sweep),
 });
 
@@ -138,7 +148,13 @@ export const mergeParts = (parts: readonly Part[]): MergedRuns => {
     return missingRunsInWords(shard, whole, part, unexplained);
   });
   const [first, ...others] = partsOfCommand.flatMap(({ test }) => test ?? []);
-  const finds = first ? partsOfCommand.flatMap((part) => part.runs.filter(({ scenario }) => scenario.startsWith(SWEEP_PREFIX))) : [];
+  const finds = first
+    ? partsOfCommand.flatMap((part) =>
+        part.runs.filter(
+          ({ scenario }) => scenario.startsWith(SWEEP_PREFIX) || scenario.startsWith(DATA_PREFIX) || scenario === CALLS_IN_TURN,
+        ),
+      )
+    : [];
   return {
     runs: [...runs, ...finds],
     ...(first && { test: others.reduce(joinTests, first) }),

@@ -1,5 +1,7 @@
 /** A mistake as plain lines. */
+
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
+import { checkOf } from '../../model/failures.ts';
 import { proofInWords } from './proof-in-words.ts';
 
 const MISTAKE_LABELS = {
@@ -10,7 +12,7 @@ const MISTAKE_LABELS = {
 
 /** For formats without columns or colours, which escape the lines themselves. */
 export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => [
-  `${MISTAKE_LABELS[kind]}: ${title}`,
+  `${breach && checkOf(breach.name) === 'data' ? 'Bug in the application' : MISTAKE_LABELS[kind]}: ${title}`,
   ...(breach ? proofInWords(breach).map((line) => `  ${line}`) : []),
   ...(advice === undefined ? [] : [`To change: ${advice}`]),
 ];

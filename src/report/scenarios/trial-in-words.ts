@@ -8,6 +8,8 @@ const LENGTHS = { moment: 'for a moment', lease: 'for a lease', timeouts: 'until
 
 export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => string): string => {
   const { phase, request, heartbeat, shape, nodes, fault, lasts = 'moment', rival = 'inside', sibling, next } = trial;
+  if (trial.data)
+    return `a trial of the data: ${trial.data.fault}${trial.data.at ? ` at ${trial.data.at.followedBy ?? trial.data.at.shape}` : ''}`;
   const length = typeof lasts === 'number' ? `for ${timeInWords(lasts)}` : LENGTHS[lasts];
   if (fault === undefined) return `${VICTIM} is ${phase} without a fault${typeof lasts === 'number' ? `, ${length}` : ''}`;
   const which = shape ?? (request === undefined ? undefined : `${heartbeat ? 'heartbeat' : 'request'} ${request}`);

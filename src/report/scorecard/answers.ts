@@ -2,8 +2,11 @@
 
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
+import { CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
+import { plural } from '../../model/phrases.ts';
 import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
+import type { DataFacts } from '../../model/test-facts.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { serversInWords } from '../outcome/limits.ts';
@@ -13,6 +16,7 @@ import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts'
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
+import { dataSurvives, dataTrialsOf } from './data-answers.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
@@ -137,6 +141,9 @@ const countsIn = ({ runs, skipped }: QuestionRuns): Part[] => {
 };
 
 const SURVIVES = { outcome: 'survives', isAccepted: false, colour: 'green', label: LABELS.survives } as const;
+/** The run of another question has its proof. */
+const DATA_BUG = { outcome: 'bug', isAccepted: false, colour: 'red', label: LABELS.bug, parts: [CHECKS.data.harm.text] } as const;
+const DATA_SURVIVES = 'the data survives';
 const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
 
 /** A caveat takes the place of "survives". */
@@ -159,6 +166,7 @@ interface Command {
   readonly skipped: readonly SkippedRun[];
   /** It could not make all runs. */
   readonly isIncomplete: boolean;
+  readonly data?: DataFacts | undefined;
 }
 
 /** Where a built-in scenario asks the question, since none does on the servers of these runs. */
@@ -183,7 +191,8 @@ export const answersOf = ({
   runs,
   skipped,
   isIncomplete,
-}: Command): { answers: (Answer & { readonly id: QuestionId })[]; others?: Answer } => {
+  data,
+}: Command): { answers: (Answer & { readonly id: QuestionId })[]; others?: Answer; race?: Answer } => {
   // A custom lock also runs on a single server of its kind, where a scenario needs one.
   const used = [...new Set(runs.map(({ result }) => result.topology))];
   const builtIn = builtInQuestionsOn([...used, ...used.map((topology) => `${topology}-single`)]);
@@ -235,19 +244,43 @@ export const answersOf = ({
     const evidence = evidenceOf(id);
     const row = { id, question: QUESTIONS[id], ...evidence };
     const failure = failureIn(evidence.runs);
+    const trials = dataTrialsOf(data, id);
+    if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...DATA_BUG };
     if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
+    const overlaps = data !== undefined && evidence.runs.some(({ word }) => word === 'DATA SAFE');
+    if (dataSurvives(data, id) || (overlaps && survives(evidence))) {
+      const held = `the invariant held${trials?.held ? ` in ${plural(trials.held, 'trial')}` : ''}`;
+      return { ...row, ...SURVIVES, label: DATA_SURVIVES, parts: [overlaps ? `holders overlap, and ${held}` : held] };
+    }
     const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
+    if (data?.withoutLock !== undefined)
+      return {
+        ...row,
+        ...NOT_TESTED,
+        parts: [trials?.skipped ?? (trials ? 'a trial of the data has no answer' : 'only the scenarios of a lock ask this')],
+      };
     if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
   });
-  const others = otherScenarios(evidenceOf(undefined));
-  return { answers: answers.map(withJobNotes), ...(others && { others: withJobNotes(others) }) };
+  const rest = evidenceOf(undefined);
+  const ofCalls = data?.requests ? rest.runs.filter(({ result }) => result.checks.every(({ name }) => name === 'data')) : [];
+  const race = ofCalls.length > 0 && raceAnswer(ofCalls, data);
+  const others = otherScenarios({ ...rest, runs: rest.runs.filter((run) => !ofCalls.includes(run)) });
+  return { answers: answers.map(withJobNotes), ...(race && { race }), ...(others && { others: withJobNotes(others) }) };
 };
 
 /** It proved nothing, but has seen something that a pass of another scenario must not hide. */
 export const isSuspect = (run: ScoredRun): boolean =>
   isUnproved(run) &&
   (run.result.verdict === 'unavailable' || (run.result.verdict === 'inconclusive' && findingOf(run.result) !== undefined));
+
+/** It needs no fault, so it is none of the questions that `--require` takes. */
+const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): Answer => {
+  const [row, trials] = [{ question: 'two calls run at once', runs, skipped: [], notRun: [] }, dataTrialsOf(data, undefined)];
+  if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? DATA_BUG) };
+  if (!dataSurvives(data, undefined)) return { ...row, ...NOT_TESTED, parts: ['a trial of the data has no answer'] };
+  return { ...row, ...SURVIVES, label: DATA_SURVIVES, parts: [`the invariant held in ${plural(trials?.held ?? 0, 'trial')}`] };
+};
 
 const otherScenarios = (evidence: QuestionRuns): Answer | undefined => {
   if (evidence.runs.length + evidence.skipped.length === 0) return undefined;

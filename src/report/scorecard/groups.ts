@@ -5,6 +5,7 @@ import { duration } from '../../model/phrases.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { type Colour, isToleratedMistake, type VerdictWord } from '../outcome/verdict-in-words.ts';
+import { isDataBug } from './data-answers.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export type GroupName =
@@ -14,6 +15,7 @@ export type GroupName =
   | 'slow'
   | 'unexpected'
   | 'unproved'
+  | 'undecided'
   | 'limits'
   | 'known'
   | 'accepted'
@@ -66,7 +68,7 @@ const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
 export const GROUPS: readonly GroupDefinition[] = [
   {
     name: 'bugs',
-    title: () => 'Bugs in your lock',
+    title: (runs) => `Bugs in your ${runs.some(({ mistakes }) => mistakes.some(isDataBug)) ? 'application' : 'lock'}`,
     label: 'with a bug',
     colour: 'red',
     needsAction: true,
@@ -125,6 +127,14 @@ export const GROUPS: readonly GroupDefinition[] = [
     meaning: LIMIT_IN_WORDS,
     advice: adviceOnLimits,
     fits: failedAs('limit'),
+  },
+  {
+    name: 'undecided',
+    title: () => 'Answered by the data alone',
+    label: 'answered by the data',
+    colour: 'yellow',
+    needsAction: false,
+    fits: passedAs('INCONCLUSIVE'),
   },
   {
     name: 'known',

@@ -1,5 +1,6 @@
 /** The scorecard: the answer of a command, and its runs in groups. The terminal, the page and Markdown all render this one value. */
 
+import { CALLS_IN_TURN } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import { QUESTION_IDS } from '../../model/question.ts';
 import { hasEndedEarly } from '../../model/test-facts.ts';
@@ -10,6 +11,7 @@ import type { VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs, SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { type Answer, answersOf } from './answers.ts';
+import { dataInWords } from './data-answers.ts';
 import { type Entry, entriesByMistake, scenariosOf } from './entries.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
@@ -50,11 +52,16 @@ const WORST_FIRST: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
 
 const worstFirst = (one: ScoredRun, other: ScoredRun): number => WORST_FIRST.indexOf(other.word) - WORST_FIRST.indexOf(one.word);
 
-const groupOf = ({ name, label, colour, needsAction, meaning, ...definition }: GroupDefinition, members: readonly ScoredRun[]): Group => {
+const groupOf = (
+  { name, label, colour, needsAction, meaning, ...definition }: GroupDefinition,
+  members: readonly ScoredRun[],
+  hasInvariant: boolean,
+): Group => {
   const sorted = members.toSorted(worstFirst);
   const entries = definition.listsMistakes ? entriesByMistake(sorted) : [{ runs: sorted }];
   const runs = entries.flatMap((entry) => entry.runs);
-  const advice = definition.advice?.(runs);
+  // With an invariant, only its failure calls for a remedy.
+  const advice = hasInvariant && name === 'limits' ? undefined : definition.advice?.(runs);
   const texts = { title: definition.title(runs), ...(meaning !== undefined && { meaning }), ...(advice !== undefined && { advice }) };
   return { name, label, colour, needsAction, ...texts, entries, runs };
 };
@@ -76,23 +83,37 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
   const [first] = results;
   const isOneLock = first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
   const isIncomplete = failure !== undefined;
-  const { answers = [], others } =
-    isOneLock && isCustomLock(first) ? answersOf({ runs, skipped, isIncomplete: isIncomplete || hasEndedEarly(facts) }) : {};
+  const {
+    answers = [],
+    others,
+    race,
+  } = isOneLock && isCustomLock(first)
+    ? answersOf({ runs, skipped, isIncomplete: isIncomplete || hasEndedEarly(facts), data: facts?.data })
+    : {};
   const openQuestions = answers.filter(({ outcome }) => outcome === 'not-tested').length;
   const isAlone = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
   const needsScope = answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
   const test = facts && testVerdictOf({ facts, runs, answers, isIncomplete, isPart: shard !== undefined });
-  const ofTest = test && [...test.objections.map(({ text }) => text), test.sweep];
+  const ofTest = test && [
+    ...test.objections.map(({ text }) => text),
+    ...(facts.data?.withoutLock === undefined && facts.endedBy !== CALLS_IN_TURN ? [test.sweep] : []),
+    ...dataInWords(facts.data, results),
+  ];
   return {
     ...(test && { test }),
     headline: test?.headline ?? headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
-    scope: { witness: witnessInWords(results), questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []) },
+    scope: {
+      witness: facts?.data?.requests ? witnessInWords(results.filter(({ witness }) => witness !== 'requests')) : witnessInWords(results),
+      questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []),
+    },
     answers,
-    table: isOneScenario ? [] : [...answers, ...(others ? [others] : [])],
+    table: isOneScenario && !facts?.data ? [] : [...(race ? [race] : []), ...answers, ...(others ? [others] : [])],
     ...(isOneLock && { lock: { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) } }),
     servers: serversInWords(results),
-    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) => groupOf(definition, inGroup(definition.name))),
+    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) =>
+      groupOf(definition, inGroup(definition.name), facts?.data !== undefined),
+    ),
     skipped,
     ...(failure !== undefined && { failure }),
   };

@@ -12,6 +12,7 @@ import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, classOf, colourOf, hitsLimit, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
+import { dataSurvives, isHarmless } from './data-answers.ts';
 
 export interface ScoredRun {
   readonly result: RunResult;
@@ -80,5 +81,22 @@ export const statusInTest = (
   return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? 'passed' : 'failed';
 };
 
+const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
+  const { result, index } = run;
+  if (isHarmless(result, test.data))
+    return {
+      result,
+      index,
+      word: 'DATA SAFE',
+      colour: 'green',
+      status: 'passed',
+      mistakes: [],
+      why: 'Two holders overlapped, and the invariant holds under this fault.',
+    };
+  // A steady load may use up the data, and leave the lock nothing to do. The trials of the data have asked the same.
+  const isAnswered = result.verdict === 'inconclusive' && result.failure === undefined && dataSurvives(test.data, result.asked?.question);
+  return { ...run, status: isAnswered ? 'passed' : statusInTest(run, test) };
+};
+
 export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>
-  runs.map(scoredRun).map((run) => (test ? { ...run, status: statusInTest(run, test) } : run));
+  runs.map(scoredRun).map((run) => (test ? inTest(run, test) : run));

@@ -1,12 +1,16 @@
 /** The answer of `test`: whether the lock has something to fix, and what is left to try. */
 
+import { basename } from 'node:path';
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
+import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import { DATA_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { shellWords } from '../text/shell-words.ts';
 import type { Answer } from './answers.ts';
 import { partsInWords } from './answers.ts';
+import { dataTrialsLeft, isDataBug } from './data-answers.ts';
 import { scenariosOf } from './entries.ts';
 import type { Headline } from './headline.ts';
 import { caveatsOf } from './job-notes.ts';
@@ -27,6 +31,8 @@ export interface TestVerdict {
   readonly sweep: string;
   /** The option that pins what the lock survives. Absent if that is required already. */
   readonly pin?: string;
+  /** The command that repeats the first find in the data. */
+  readonly replay?: string;
 }
 
 type Row = Answer & { readonly id: QuestionId };
@@ -58,14 +64,24 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): Objection[]
     };
   });
 
-const workLeft = ({ unfinished, isOutOfTime, endedBy, sweep: { requests, trials, tried, doubt, skipped } }: TestFacts): Objection[] => {
+const workLeft = ({
+  unfinished,
+  isOutOfTime,
+  endedBy,
+  data,
+  sweep: { requests, trials, tried, doubt, skipped },
+}: TestFacts): Objection[] => {
   const ofSweep = requests === 0 ? 'the sweep' : tried < trials && `${plural(trials - tried, 'fault')} of the sweep`;
-  const left = [...unfinished.filter((name) => name !== endedBy), ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
+  const ofData = dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'trial')} of the data`] : [];
+  const left = [...ofData, ...unfinished.filter((name) => name !== endedBy), ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
   if (left.length === 0) return [];
   const objection = (text: string): Objection[] => [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
+  if (endedBy === CALLS_IN_TURN) return objection('Nothing else was tested, since the invariant needs no rival to fail.');
   if (endedBy !== undefined) return objection(`The lock fails without a fault, so the test ended early. Not tested: ${list(left)}.`);
   return objection(
-    isOutOfTime ? `The time ran out before ${list(left)}. ${MORE_TIME}` : `No answer for ${list(left)}. ${doubt ?? ''}`.trim(),
+    isOutOfTime
+      ? `The time ran out before ${list(left)}. ${MORE_TIME}`
+      : `No answer for ${list(left)}. ${(ofData.length > 0 ? data?.doubt : doubt) ?? ''}`.trim(),
   );
 };
 
@@ -82,6 +98,14 @@ const pinOf = ({ facts: { required, occasional }, answers, isPart }: TestResults
     outcome === 'survives' && runs.every(({ status, result }) => status === 'passed' && !occasional.includes(result.scenario));
   const pinned = answers.filter((row) => isSteady(row) || required.includes(row.id)).map(({ id }) => id);
   return isPart || pinned.every((id) => required.includes(id)) ? {} : { pin: `--require ${pinned.join(',')}` };
+};
+
+const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
+  const folder = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result.folder;
+  const options = facts.data?.replayOptions ?? [];
+  return folder === undefined
+    ? {}
+    : { replay: shellWords(['npx', 'redlock-chaos', 'run', '--replay', `.redlock-chaos/${basename(folder)}`, ...options]) };
 };
 
 /** What a green test does not promise. */
@@ -118,7 +142,8 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   );
   const harm = exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working';
   const failures = [
-    bugs.length > 0 && `Your lock ${harm}: it has ${plural(bugCount, 'bug')}`,
+    bugs.length > 0 &&
+      `${bugs.some(({ mistakes }) => mistakes.some(isDataBug)) ? 'Your data can go wrong: the application' : `Your lock ${harm}: it`} has ${plural(bugCount, 'bug')}`,
     unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
     slow.length > 0 && `Your lock is too slow in ${plural(slow.length, 'run')}`,
     unmet.length > 0 && `Your lock must survive ${list(unmet.map(({ id }) => id))}, and does not`,
@@ -127,7 +152,8 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const reservations = reservationsOf(results);
   if (exitCode === EXIT.asExpected) {
     const sentences = [`Nothing to fix${isPart ? ' in this part' : ''}`, ...reservations];
-    if (reservations.length === 0 && !isPart) sentences.push(`Your lock survives all ${answers.length} questions`);
+    if (reservations.length === 0 && !isPart)
+      sentences.push(`Your ${facts.data ? 'data' : 'lock'} survives all ${answers.length} questions`);
     return { colour: 'green', parts: [sentences.join('. ')] };
   }
   const gap = isIncomplete ? 'not all runs could be made' : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
@@ -145,7 +171,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   const codes = [...runs.map(codeOf), ...objections.map(({ exitCode }) => exitCode), ...(isIncomplete ? [EXIT.infrastructure] : [])];
   const exitCode = EXIT_ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
   const pin = exitCode === EXIT.asExpected && pinOf(results);
-  return { exitCode, headline: headlineOf(results, exitCode), objections, sweep: sweepInWords(facts.sweep), ...pin };
+  return { exitCode, headline: headlineOf(results, exitCode), objections, sweep: sweepInWords(facts.sweep), ...pin, ...replayOf(results) };
 };
 
 export const PIN_IN_WORDS = 'To fail when it no longer survives what it survives today, add:';

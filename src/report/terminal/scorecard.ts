@@ -61,13 +61,16 @@ export const renderScorecard = (
 };
 
 /** It stands last, where the terminal still shows it. Options are never wrapped, so that they can be copied. */
-const answerOfTest = (card: Scorecard, { pin }: TestVerdict, style: Style): string[][] => {
+const answerOfTest = (card: Scorecard, { pin, replay }: TestVerdict, style: Style): string[][] => {
   const bugs = card.groups.find(({ name }) => name === 'bugs')?.runs ?? [];
   const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
   const offer = (text: string, option: string): string[] => [...wrap(text, style.width, ' '), `   ${style.bold(style.text(option))}`];
+  // No other answer can follow this one.
+  names.delete('data:in-turn');
   const hasNewBug = names.size > 0 && bugs.some(({ status }) => status !== 'passed');
   return [
     pin === undefined ? [] : offer(PIN_IN_WORDS, pin),
+    replay === undefined ? [] : offer('To repeat only this trial, as after a fix:', replay),
     hasNewBug ? offer('If you cannot fix a bug yet, this lets the test pass:', `--ignore ${[...names].join(',')}`) : [],
     [...headlineLines(card, style), ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' '))],
   ];

@@ -6,7 +6,7 @@ import { hasOneHolder } from '../../model/contract.ts';
 import { applicationOf, hasHiddenLease, isOnRecord } from '../../model/custom-lock.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
-import { askerNames, hasTrials, isLongWork } from '../../model/scenario.ts';
+import { askerNames, hasTrials, isLongWork, testsData } from '../../model/scenario.ts';
 import { witnessOf } from '../../model/service.ts';
 import type { Clock, Origin } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
@@ -47,6 +47,7 @@ export const beginLineOf = (
   const hasLeasedJobs = !takesOrders && !traits?.service && can(topology, 'redis') && traits?.ownTtl !== null;
   // The judge looks for the lock of each key that the work names, unless the test keeps the holders of an application inside.
   const hasLockPerKey = hasLeasedJobs || (traits?.service !== undefined && (!application || isUnkept));
+  const isVerified = testsData(story) || (traits?.calls !== undefined && !hasTrials(story));
   // An adapter keeps the question of a story. An application has stories of its own.
   const asked = askedBy((application || traits?.keepsLock ? undefined : scenario.stories[topology]) ?? story, topology);
   return {
@@ -64,7 +65,8 @@ export const beginLineOf = (
     ...(contract && { contract }),
     ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),
-    ...(!isFound && { notFound: true }),
+    ...(isVerified && { data: { ...(testsData(story) && { trials: true }), ...(lock.customLock?.source.data && { isApart: true }) } }),
+    ...(!isFound && !testsData(story) && { notFound: true }),
     ...(isUnseen && { unseen: true }),
     ...((traits ? traits.renews : hasSessions) && { renewed: true }),
     ...(fenced && { fenced: true }),

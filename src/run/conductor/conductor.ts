@@ -8,7 +8,7 @@ import { BlindTapError, BypassError, CrashError, TooLateError } from '../../mode
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
+import { contenderNames, hasTrials, isLongWork, longestHold, testsData } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
 import { KEY_STORING_ROLES } from '../../model/topology.ts';
 import type { Phase } from '../../model/verdict.ts';
@@ -19,6 +19,7 @@ import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { openServiceRun } from '../application/stage/service-run.ts';
 import type { ServiceRun, Stage } from '../application/stage/stage.ts';
+import { asSupervised, openDataStage, verifyRun } from '../data/data-stage.ts';
 import { clusterRequirements } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { contenderEnvironment, type Deployment, withUsersServers } from '../testbed/deployment.ts';
@@ -33,7 +34,7 @@ import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory, type StoryContext } from './run-story.ts';
 import type { Schedule } from './schedule.ts';
-import { tappedKeysOf } from './tapped-keys.ts';
+import { EVERY_REQUEST, tappedKeysOf } from './tapped-keys.ts';
 import { watchWallClock } from './wall-clock.ts';
 import { watchHarness } from './watch-harness.ts';
 
@@ -150,6 +151,9 @@ export class Conductor implements Disposable {
     };
     using service = await openServiceRun(plan.lock.customLock, serviceOptions);
     await bed.assign(this.#taskOn(cluster));
+    const { customLock } = plan.lock;
+    const data = customLock && this.#history.begin.data && { ...serviceOptions, customLock, bed };
+    await using dataStage = data && testsData(story) ? await openDataStage(data) : undefined;
     const [key = this.#lockName] = this.#keys;
     const observationsWritten = (): Promise<void> => observer.observationsWritten();
     const storyContext = {
@@ -168,10 +172,12 @@ export class Conductor implements Disposable {
       onBypass: (error: BypassError) => this.#failure.abort(error),
     };
     // A bypass ends the command, whatever else went wrong in the story.
-    const start = await this.#play(storyContext, service).finally(() => {
+    const start = await this.#play(storyContext, dataStage ? { stage: async () => dataStage } : service).finally(() => {
       const { reason } = this.#failure.signal;
       if (reason instanceof BypassError) throw reason;
     });
+    if (dataStage) await dataStage[Symbol.asyncDispose]();
+    else if (data) await verifyRun(data);
     progress.doing('contenders finishing');
     const { jobDuration } = plan.lock.customLock?.traits ?? {};
     if (jobDuration !== undefined) await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
@@ -190,7 +196,7 @@ export class Conductor implements Disposable {
   }
 
   /** An application that stops without a fault may never get ready for its story. @returns when the contenders began */
-  async #play(context: Omit<StoryContext, 'stage'>, service: ServiceRun | undefined): Promise<Nanos> {
+  async #play(context: Omit<StoryContext, 'stage'>, service: Omit<ServiceRun, typeof Symbol.dispose> | undefined): Promise<Nanos> {
     const assignedAt = context.clock.now();
     let stage: Stage | undefined;
     try {
@@ -247,7 +253,7 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: tappedKeysOf(plan.lock.customLock, this.#keys, this.#lockName),
+        keys: testsData(plan.story) ? EVERY_REQUEST : tappedKeysOf(plan.lock.customLock, this.#keys, this.#lockName),
         onFailure: (error) => this.#failure.abort(error),
       },
       program: plan.lock.customLock && { ...plan.lock.customLock, environment, lockName: this.#lockName },
@@ -276,7 +282,11 @@ export class Conductor implements Disposable {
       waiting: workload.waiting ?? [],
       ...(plan.lock.customLock && {
         customLock: {
-          ...assignCustomLock(plan.lock.customLock, cluster, { environment, workLog: folder.workLog, lockName }),
+          ...assignCustomLock(testsData(plan.story) ? asSupervised(plan.lock.customLock) : plan.lock.customLock, cluster, {
+            environment,
+            workLog: folder.workLog,
+            lockName,
+          }),
           mayBackOff: plan.story.steps.every((step) => 'trial' in step) && hasTrials(plan.story),
         },
       }),

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { contractSchema } from '../../model/contract-schema.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
+import { callProfileSchema } from '../../model/data-schema.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
 import { UsageError, unreadable } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
@@ -36,6 +37,9 @@ const serviceOptions = z
     delivery: z.enum(DELIVERIES),
     jobDeadline: z.string(),
     grace: z.string(),
+    verifySql: texts,
+    verify: texts,
+    settle: z.number(),
   })
   .partial();
 const flag = z.literal(true).optional();
@@ -77,8 +81,9 @@ const source = z.union([
     command: z.array(z.string()).min(1),
     service: serviceOptions.optional(),
     setup: z.string().optional(),
+    data: z.string().optional(),
   }),
-  z.object({ kind: z.literal('module'), file: z.string(), setup: z.string().optional() }),
+  z.object({ kind: z.literal('module'), file: z.string(), setup: z.string().optional(), data: z.string().optional() }),
 ]);
 /** Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their `work`. */
 const manners = z.object({
@@ -118,6 +123,7 @@ const manners = z.object({
   foundLock: foundLockSchema.optional(),
   isQueue: z.literal(true).optional(),
   service: service.optional(),
+  calls: callProfileSchema.optional(),
 });
 const customLockSchema = z.object({ source, on: z.enum(TOPOLOGY_KINDS), manners });
 

@@ -1,4 +1,5 @@
 /** The overall deadline of a run: the sum of all limits of its story, plus time to start and stop. */
+import { LONGEST_SETTLE } from '../../model/data.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
@@ -9,6 +10,8 @@ const START_AND_STOP_LIMIT: Millis = 120_000;
 
 /** Each wait of a trial has a limit of its own, and the first that is missed ends the story. */
 const TRIAL_LIMIT: Millis = 90_000;
+/** It may start copies, make several calls, and wait for the invariants after each. */
+const DATA_TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 const TRIAL_LEASES = 20;
 const PROBE_ROUNDS = 4;
 
@@ -19,6 +22,7 @@ const longestStep = (step: Step, ttl: Millis): Millis => {
   const triggerDelay = when.on === 'time' ? when.at : when.on === 'chance' ? when.between[1] : plus;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
   const trialTime = 'trial' in step ? TRIAL_LIMIT + TRIAL_LEASES * ttl + (typeof step.trial.lasts === 'number' ? step.trial.lasts : 0) : 0;
+  if ('trial' in step && step.trial.data) return DATA_TRIAL_LIMIT + (step.trial.data.patience ?? 0);
   return (step.atLatest ?? limit) + limit + triggerDelay + faultTime + trialTime * ('trial' in step && step.trial.probe ? PROBE_ROUNDS : 1);
 };
 

@@ -23,3 +23,6 @@ export const tappedKeysOf = (customLock: CustomLock | undefined, keys: readonly 
     acquires: customLock && can(customLock.on, 'redis') ? acquires : undefined,
   };
 };
+
+/** A test of the data knows no lock. It records the names of keys, and no values. */
+export const EVERY_REQUEST: LockKeySpec = { exact: [], patterns: ['*'], isPreflight: true, recordsAll: true };

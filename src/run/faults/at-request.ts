@@ -37,7 +37,7 @@ export const aimAtRequests = (
   return {
     targets: nodes.map((node) => `${contender}>${node}`),
     nodes,
-    words: wordsOf(fault, `${contender}'s ${sprung[0]?.request.text}`, scope === 'contender'),
+    words: wordsOf(fault, `${contender}'s ${sprung[0]?.request.text}`, scope !== 'connection'),
     async inject() {
       if (isServerError(fault)) await onEach((trap) => trap.fail(fault));
       else if (fault.startsWith('close')) await onEach((trap) => trap.close());

@@ -27,7 +27,7 @@ import type { InjectedFaults } from './injected-faults.ts';
 import { whyLate } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { Promotions } from './promotions.ts';
-import { Trials } from './trial/trials.ts';
+import { type TrialRunner, Trials, type TrialsOptions } from './trial/trials.ts';
 import { waitFor } from './triggers.ts';
 import { unlessLate } from './unless-late.ts';
 import type { Watch } from './watch.ts';
@@ -50,6 +50,8 @@ export interface NemesisOptions {
   /** Replaces the exit gates of the contenders. */
   readonly detainer?: Detainer;
   readonly failWork?: FailWork | undefined;
+  /** Replaces the trials of a lock. */
+  readonly trialsOf?: (options: TrialsOptions) => TrialRunner;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
   readonly clock: Clock;
@@ -78,7 +80,7 @@ export class Nemesis {
   readonly #acquireGates: AcquireGates;
   readonly #promotions: Promotions;
   readonly #detention: Detainer;
-  readonly #trials: Trials | undefined;
+  readonly #trials: TrialRunner | undefined;
   readonly #companions: Companions;
   /** The healings of faults with a duration (`for`). */
   readonly #selfHealing: Promise<boolean>[] = [];
@@ -102,8 +104,9 @@ export class Nemesis {
     this.#promotions = new Promotions(options);
     const reportUntested = (step: string, why: string): void => options.log.milestone(step, 'missed', why);
     this.#detention = options.detainer ?? new Detention({ ...options, reportUntested }, options.story.workload);
+    const { trialsOf = (ofTrials) => new Trials(ofTrials) } = options;
     this.#trials = hasTrials(options.story)
-      ? new Trials({
+      ? trialsOf({
           ...options,
           workload: options.story.workload,
           inject: (step, fault) => this.#injectInTrial(step, fault),
@@ -156,7 +159,7 @@ export class Nemesis {
     this.#acquireGates.see(event);
     this.#detention.see?.(event);
     this.#companions.see(event);
-    this.#trials?.see(event);
+    this.#trials?.see?.(event);
     // A service does not enter before its reply has come, so its key counts too.
     if (event.type === 'enter' || (this.#options.begin.witness && event.type === 'change' && event.what === 'created')) this.#enters += 1;
     const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;

@@ -1,9 +1,12 @@
 /** Makes a run plan of a scenario and a lock, or refuses the pair before anything starts. */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { serviceOptionsOf } from '../../model/custom-lock.ts';
+import { UsageError } from '../../model/errors.ts';
 import { type Expectation, holds, type Reference } from '../../model/expectation.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
+import { contenderNames, faultsOf, type Scenario, type Story, testsData } from '../../model/scenario.ts';
+import { hasInvariant } from '../../model/service.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import type { FaultNeeds } from '../faults/fault.ts';
@@ -46,6 +49,7 @@ export const planRun = (scenario: Scenario, lockOrName: string | LockDefinition,
   const ofApplication = isReplay ? undefined : applicationStoryOf(scenario, definition, overrides.chosen);
   if (ofApplication) return planForApplication(scenario, definition, ofApplication, overrides);
   const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
+  if (testsData(chosen)) return planForData(scenario, definition, { topology, story: chosen });
   const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
   // These adapters come first: they decide whether the story fits.
   const original = isReplay
@@ -105,6 +109,15 @@ const planForApplication = (
     lockOptions: {},
     needs: needsOf(story),
   };
+};
+
+/** Nothing need be known of the lock, so the story is not adapted. */
+const planForData = (scenario: Scenario, definition: LockDefinition, { topology, story }: ApplicationStory): RunPlan => {
+  const { customLock, name } = definition;
+  if (!customLock || customLock.traits.service || !hasInvariant(serviceOptionsOf(customLock.source)))
+    throw new UsageError(`${scenario.name} has a trial of the data, which only \`test\` and --replay can run`);
+  const [lock, expectation] = [{ ...definition, customLock: { ...customLock, on: topology } }, story.expect];
+  return { scenario, lock, topology, story, expectation, reference: { lock: name, expectation }, lockOptions: {}, needs: needsOf(story) };
 };
 
 const needsOf = (story: Story): RunPlan['needs'] => {

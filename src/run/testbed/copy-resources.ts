@@ -1,4 +1,5 @@
 /** The folders and free ports of a custom lock's copies. They last for one run, so a copy that restarts finds them again. */
+
 import { randomInt, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
@@ -6,7 +7,9 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { isFreePort, namesIn, scriptsOf, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
 import type { CopyAssignment, CustomLock, Templates } from '../../model/custom-lock.ts';
+import { DATA_NODE, DATABASES } from '../../model/data.ts';
 import { InfrastructureError } from '../../model/errors.ts';
+import { databaseVariables } from '../../servers/data-server.ts';
 import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { checkFreePorts } from './placeholder-checks.ts';
@@ -54,7 +57,9 @@ export class CopyResources implements Disposable {
 
   /** @throws UsageError */
   constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
-    this.#templates = templatesOf(environment, on === 'other');
+    const database = DATABASES.find((name) => name === source.data);
+    const ofData = database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
+    this.#templates = templatesOf({ ...ofData, ...environment }, on === 'other');
     // A replay does not have the variables of its run.
     checkFreePorts(source, this.#templates);
     const ofProgram = namesIn(textsOf(source, this.#templates));

@@ -1,6 +1,7 @@
 /** Where the servers of a run are: started by us, or external. */
 
 import { UsageError } from '../../model/errors.ts';
+import { useMysql } from '../../servers/data-server.ts';
 import { useServerCommands } from '../../servers/kinds/other/server-command.ts';
 import { useStack } from '../../servers/kinds/other/use-stack.ts';
 import type { ExternalServer } from '../../servers/kinds/redis/external/external-server.ts';
@@ -29,6 +30,8 @@ export const withUsersServers = (plan: ClusterPlan, { usersServers, mode }: Depl
       return useExternalServers(plan, usersServers.servers, mode);
     case 'compose':
       return useStack(plan, usersServers);
+    case 'mysql':
+      return useMysql(plan);
     case 'commands':
       return useServerCommands(plan, usersServers.servers, usersServers.setup);
   }

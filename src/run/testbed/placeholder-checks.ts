@@ -1,7 +1,9 @@
 /** Finds mistakes in the placeholders of a custom lock before it starts. */
+
 import { distance } from 'fastest-levenshtein';
 import { isFreePort, namesIn, scriptsOf, serverPlaceholders, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
 import type { CustomLock, Source, Templates } from '../../model/custom-lock.ts';
+import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 
@@ -45,7 +47,15 @@ export const nearMisses = (
   servers: readonly string[],
 ): string[] => {
   const templates = templatesOf(environment, on === 'other');
-  const known = ['listen', 'listen2', 'folder', 'work', 'job', ...serverPlaceholders(servers, on !== 'other' || servers.length === 1)];
+  const known = [
+    'listen',
+    'listen2',
+    'folder',
+    'work',
+    'job',
+    ...serverPlaceholders(source.data ? [DATA_NODE] : [], false),
+    ...serverPlaceholders(servers, on !== 'other' || servers.length === 1),
+  ];
   const isAbsentServer = (name: string): boolean => on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
   const unknown = namesIn([...textsOf(source, templates), ...scriptsOf(source)]).filter(
     (name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name),

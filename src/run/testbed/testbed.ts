@@ -7,6 +7,7 @@ import type { CopyAssignment, CustomLockAssignment } from '../../model/custom-lo
 import type { Millis, Origin } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
+import { withDataServer } from '../../servers/data-server.ts';
 import type { Tap, TapOptions } from '../../servers/links/tap/tap.ts';
 import { openTap, startTapThread } from '../../servers/open-tap.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
@@ -17,6 +18,7 @@ import { Contenders, type ContendersOptions } from './contenders.ts';
 import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
+import { openShell, type Shell, withoutLinks } from './shell.ts';
 
 export interface TestbedOptions
   extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'isCustomLock' | 'pool'> {
@@ -54,6 +56,7 @@ export class Testbed implements AsyncDisposable {
   readonly tap: Tap;
   readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
+  readonly #copies = new Map<string, CopyAssignment | undefined>();
   readonly #resources: CopyResources | undefined;
 
   private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster, tap: Tap, resources: CopyResources | undefined) {
@@ -80,13 +83,15 @@ export class Testbed implements AsyncDisposable {
     try {
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
-      cluster = await startCluster({ runtime, plan: servers, signal, doing });
+      cluster = await startCluster({ runtime, plan: withDataServer(servers, program?.source.data), signal, doing });
       if (resources && program?.source.setup !== undefined) {
         doing?.('waiting for the end of --setup');
         const [copy, log] = [await resources.create('setup'), join(options.logs, 'setup.log')];
         const context = { cluster, servers: cluster.serversFor(options.contenders[0] ?? ''), copy, log, signal };
-        cluster.setup = setupOf(program.source.setup, program, context);
-        await cluster.setup.run();
+        const setup = setupOf(program.source.setup, program, context);
+        await setup.run();
+        // The server of `--data` keeps what the setup has made.
+        if (program.source.data === undefined) cluster.setup = setup;
       }
       const tap = await openTap(cluster, servers, {
         ...options.tap,
@@ -110,7 +115,7 @@ export class Testbed implements AsyncDisposable {
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && customLock?.source.kind !== 'module';
-    const copies = new Map<string, CopyAssignment | undefined>();
+    const copies = this.#copies;
     for (const name of this.#options.tap.contenders) copies.set(name, await this.#resources?.create(name));
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
@@ -135,6 +140,16 @@ export class Testbed implements AsyncDisposable {
         mayStay,
       }),
       signal,
+    );
+  }
+
+  /** A shell with the variables of a copy that has its assignment. `direct`: it reaches the servers past the tap and all faults. */
+  shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
+    const [{ program }, copy, servers] = [this.#options, this.#copies.get(name), this.cluster.serversFor(name)];
+    if (!program || !copy) throw new Error(`${name} is no copy of a program`);
+    const environment = { CONTENDER: name, ...this.work.variablesOf(name), ...program.environment };
+    return openShell({ ...program, environment }, copy, (open) =>
+      way === 'tapped' ? this.tap.tapped(name, servers) : withoutLinks(this.cluster, servers, open),
     );
   }
 

@@ -9,6 +9,8 @@ export type UsersServers =
   | { readonly kind: 'external'; readonly servers: readonly ExternalServer[] }
   /** Each run starts them as local processes: `--server 'command'`. */
   | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[]; readonly setup?: string | undefined }
+  /** `--on mysql`: our MariaDB, which is tested as a server of an unknown kind. */
+  | { readonly kind: 'mysql'; readonly servers: readonly [{ readonly name: 'mysql' }] }
   /** Each run starts them in Docker: `--stack compose.yml`. */
   | ({ readonly kind: 'compose' } & Stack);
 

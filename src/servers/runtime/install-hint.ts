@@ -25,6 +25,7 @@ const PACKAGES: Readonly<Record<string, Readonly<Partial<Record<Install, string>
   postgres: POSTGRESQL,
   initdb: POSTGRESQL,
   pg_basebackup: POSTGRESQL,
+  mariadbd: { 'apt-get install': 'mariadb-server-core', 'dnf install': 'mariadb-server', 'apk add': 'mariadb' },
   pgbouncer: { 'apt-get install': 'pgbouncer', 'dnf install': 'pgbouncer', 'apk add': 'pgbouncer' },
   java: { 'apt-get install': 'default-jre-headless', 'dnf install': 'java-latest-openjdk-headless', 'apk add': 'openjdk21-jre-headless' },
   'zookeeper.jar': { 'apt-get install': 'libzookeeper-java' },

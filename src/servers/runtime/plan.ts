@@ -75,6 +75,8 @@ export interface NodePlan {
   readonly service: ServicePlan;
   /** Whether it runs with native/preload.c: its wall clock can be stepped, its disk slowed, and its connections redirected through links. */
   readonly processControls: boolean;
+  /** A program that must be there, where the node's role does not tell. */
+  readonly program?: string;
   /** It is a service of the user's compose file. Then `port` is forwarded to it, and `service` only lends its image to an idle container. */
   readonly stack?: Stack;
 }
@@ -90,6 +92,8 @@ export interface ClusterPlan {
   readonly namespaces: readonly NamespacePlan[];
   /** The servers to start. */
   readonly nodes: readonly NodePlan[];
+  /** The server of `--data`. */
+  readonly dataNode?: NodePlan;
   readonly externalNodes: readonly ExternalNode[];
   /** Whether contenders' links can be taken down. Their toxics for that take CPU time for each connection and each packet. */
   readonly outages: boolean;

@@ -3,6 +3,7 @@
 import type { ContenderControl } from '../../faults/contender-control.ts';
 import type { FailWork } from '../../faults/fault.ts';
 import type { Detainer } from '../../nemesis/detention.ts';
+import type { TrialRunner, TrialsOptions } from '../../nemesis/trial/trials.ts';
 import type { Watch } from '../../nemesis/watch.ts';
 
 /** The lock and its contenders, as the nemesis is to see them. */
@@ -14,6 +15,7 @@ export interface Stage {
   readonly failWork?: FailWork;
   /** Call it after the recovery, while the copies still work. */
   settle?(isTrial: boolean): Promise<void>;
+  readonly trialsOf?: (options: TrialsOptions) => TrialRunner;
   /** Call it when the contenders begin. */
   go(): Promise<void>;
 }

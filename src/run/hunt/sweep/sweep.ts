@@ -61,6 +61,10 @@ const whyUnlearned = ({ failure, doubts }: RunResult, phasesLeft: number, signal
   return failure ?? doubts[0] ?? (phasesLeft > 0 ? 'the lock stopped working without a fault' : 'the tap saw no request of the lock');
 };
 
+/** Each machine learns for itself, so a trial belongs to a part by its name alone. */
+export const isInShard = (trial: string, { index, total }: SweepOptions['shard'] = WHOLE): boolean =>
+  createHash('sha1').update(trial).digest().readUInt32BE() % total === index - 1;
+
 export class Sweep {
   readonly #options: SweepOptions;
   /** Causes that are reported, or being confirmed. */
@@ -82,15 +86,14 @@ export class Sweep {
   }
 
   async #runStages(): Promise<void> {
-    const { profile, stages, signal, shard: { index, total } = WHOLE } = this.#options;
+    const { profile, stages, signal, shard } = this.#options;
     let { lock, phasesLeft } = await this.#learn();
     // Unless a bug explains it, a busy machine may have spoiled that run.
     if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) ({ lock, phasesLeft } = await this.#learn());
     if (!lock) return;
     this.#renews = lock.renews;
     this.#isOnOneRedis = this.#options.mayUseOneRedis === true && lock.usesOneRedis === true;
-    // Each machine learns for itself, so a trial belongs to a part by its name alone.
-    const isMine = ({ name }: PlannedTrial): boolean => createHash('sha1').update(name).digest().readUInt32BE() % total === index - 1;
+    const isMine = ({ name }: PlannedTrial): boolean => isInShard(name, shard);
     const plans = stages.map((stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const);
     const requests = lock.requests.filter(({ roles }) => roles?.length !== 0 || stages.includes('further')).length;
     const leftOut = lock.leftOut + lock.requests.length - requests;

@@ -40,7 +40,14 @@ export interface TrialsOptions {
 /** `absent`: the lock did not send that request, or the server could not give that error. */
 type Outcome = 'done' | 'absent' | 'unproved';
 
-export class Trials {
+export interface TrialRunner {
+  /** Is called with every event of the history. */
+  see?(event: HistoryEvent): void;
+  /** @returns whether the story can go on */
+  run(step: string, trial: Trial): Promise<boolean>;
+}
+
+export class Trials implements TrialRunner {
   readonly #options: TrialsOptions;
   readonly #cast: Cast;
   readonly #moves: Moves;

@@ -1,6 +1,7 @@
 /** The form of a trial in a scenario file. */
 
 import { z } from 'zod';
+import { dataTrialSchema } from '../../../model/data-schema.ts';
 import { CONTENDER_NAME } from '../../../model/scenario.ts';
 import { PHASES, PROBES, REQUEST_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
 
@@ -27,6 +28,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .describe('A moment (the default), until the lease is over, until the call has ended (timeouts), or milliseconds.'),
       rival: z.enum(['inside', 'gone']).optional().describe('Where c2 is when the fault ends. Default: inside.'),
       sibling: z.literal(true).optional().describe('The rival is c1/2 in place of c2. The role of c1 needs askers: 2.'),
+      data: dataTrialSchema.optional().describe('A trial of the data, as `test` stores it for a replay.'),
       next: z.enum(REQUEST_FAULTS).optional().describe("A second fault, for a moment, at c1's next request."),
     })
     .refine(

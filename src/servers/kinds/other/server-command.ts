@@ -101,6 +101,13 @@ const nodeOf = (name: string, script: string, place: NodePlan, userCommand: 'ser
   return { ...place, name, role: 'other', processControls: false, service };
 };
 
+const serverScript = (command: string, own: ServerPorts, servers: readonly ServerPorts[]): string =>
+  `${EMPTIED}${here()}${inPlaceOfShell(filledIn(command, own, servers))}`;
+
+/** A single server without links, under the name of its place. */
+export const commandNode = (command: string, place: NodePlan): NodePlan =>
+  nodeOf(place.name, serverScript(command, { ...place, linkPort: undefined }, []), place, 'server');
+
 /** The plan must have at least as many independent nodes as there are commands. `setup`: the command of `--setup`. */
 export const useServerCommands = (plan: ClusterPlan, commands: readonly ServerCommand[], setup?: string): ClusterPlan => {
   const { places, nodes, namespaces } = replaceServers(
@@ -114,9 +121,7 @@ export const useServerCommands = (plan: ClusterPlan, commands: readonly ServerCo
   });
   const [first] = servers;
   if (!first) return plan;
-  const started = servers.map((one) =>
-    nodeOf(one.name, `${EMPTIED}${here()}${inPlaceOfShell(filledIn(one.command, one, servers))}`, one.place, 'server'),
-  );
+  const started = servers.map((one) => nodeOf(one.name, serverScript(one.command, one, servers), one.place, 'server'));
   const setupScript = setup && `mkdir -p data; (${here()}${filledIn(setup, first, servers)}\n); echo $$? >${SETUP_STATUS}`;
   return {
     ...plan,

@@ -1,6 +1,6 @@
 /** A PostgreSQL client with one connection at a time. It connects for the first query, and again after the connection has ended. */
 import { randomBytes } from 'node:crypto';
-import type { Client, QueryResult } from 'pg';
+import type { Client, ClientConfig, QueryResult } from 'pg';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 
@@ -10,7 +10,11 @@ const HANDSHAKE_LIMIT: Millis = 2_000;
 export type Row = Readonly<Record<string, unknown>>;
 
 /** It is not connected yet. `name`: its `application_name`. */
-export const newClient = async ({ host, port, username = 'postgres', password = '' }: Endpoint, name: string): Promise<Client> => {
+export const newClient = async (
+  { host, port, username = 'postgres', password = '' }: Endpoint,
+  name: string,
+  more: ClientConfig = {},
+): Promise<Client> => {
   // Loaded only when needed.
   const { default: pg } = await import('pg');
   const client = new pg.Client({
@@ -22,6 +26,7 @@ export const newClient = async ({ host, port, username = 'postgres', password = 
     ssl: false,
     application_name: name,
     connectionTimeoutMillis: HANDSHAKE_LIMIT,
+    ...more,
   });
   client.on('error', () => {}); // every query reports its own failure
   return client;

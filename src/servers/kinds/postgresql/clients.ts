@@ -13,7 +13,20 @@ const PRIMARY_LIMIT: Millis = 5_000;
 const ANSWER_LIMIT: Millis = 500;
 const ASK_AGAIN: Millis = 50;
 
-const urlOf = ({ host, port }: Address): string => `postgresql://postgres@${host}:${port}/postgres?sslmode=disable`;
+const urlOf = ({ host, port }: { readonly host: string; readonly port: number | string }): string =>
+  `postgresql://postgres@${host}:${port}/postgres?sslmode=disable`;
+
+export const postgresVariables = (host: string, port: string): Record<string, string> => ({
+  DATABASE_URL: urlOf({ host, port }),
+  JDBC_DATABASE_URL: `jdbc:postgresql://${host}:${port}/postgres?user=postgres&sslmode=disable`,
+  PGHOST: host,
+  PGPORT: port,
+  PGUSER: 'postgres',
+  PGDATABASE: 'postgres',
+  PGSSLMODE: 'disable',
+  // With a Kerberos ticket, libpq would encrypt despite that, and the tap could not read the connection.
+  PGGSSENCMODE: 'disable',
+});
 
 export const postgresClients: ClientSupport = {
   defaultAddress: 'localhost:5432',
@@ -38,18 +51,7 @@ export const postgresClients: ClientSupport = {
     open({ [Symbol.asyncDispose]: async () => closed.abort() });
     const address = others.length === 0 ? first : await open(new Relay({ connect: toPrimary })).listening();
     const url = urlOf(address);
-    const { host, port } = address;
-    const variables = {
-      DATABASE_URL: url,
-      JDBC_DATABASE_URL: `jdbc:postgresql://${host}:${port}/postgres?user=postgres&sslmode=disable`,
-      PGHOST: host,
-      PGPORT: String(port),
-      PGUSER: 'postgres',
-      PGDATABASE: 'postgres',
-      PGSSLMODE: 'disable',
-      // With a Kerberos ticket, libpq would encrypt despite that, and the tap could not read the connection.
-      PGGSSENCMODE: 'disable',
-    };
+    const variables = postgresVariables(address.host, String(address.port));
     return { nodes: nodes.map((node) => urlOf(node.address)), url, sentinels: [], variables };
   },
 };

@@ -12,6 +12,8 @@ export interface LockKeySpec {
   readonly acquires?: readonly string[] | undefined;
   /** The lock is not known yet. No value is recorded. */
   readonly isPreflight?: boolean;
+  /** In a test of the data, every request gets a line, on every server. */
+  readonly recordsAll?: boolean;
   /** The lock shares its key with the user's data. */
   readonly hidesValues?: boolean | undefined;
   /** The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is named after the lock too. */
@@ -40,6 +42,7 @@ export class LockKeys {
   readonly exact: readonly string[];
   readonly patterns: readonly string[];
   readonly isPreflight: boolean;
+  readonly recordsAll: boolean;
   /** The patterns other than `*`, split at their stars. */
   readonly #narrow: readonly (readonly string[])[];
   /** The texts by which a key or channel is named after the lock. */
@@ -50,9 +53,10 @@ export class LockKeys {
   readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];
 
-  constructor({ exact, patterns = [], acquires, isPreflight = false, hidesValues = isPreflight, name }: LockKeySpec) {
+  constructor({ exact, patterns = [], acquires, isPreflight = false, recordsAll = false, hidesValues = isPreflight, name }: LockKeySpec) {
     this.#hidesValues = hidesValues;
     this.isPreflight = isPreflight;
+    this.recordsAll = recordsAll;
     this.#acquires = acquires;
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;

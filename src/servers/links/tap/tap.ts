@@ -117,6 +117,7 @@ export class Tap implements TapControl, AsyncDisposable {
     return {
       ...servers,
       nodes: servers.nodes.map(({ name, address }) => ({ name, address: tapOf(address), untapped: address })),
+      ...(servers.data && { data: tapOf(servers.data) }),
       natMap: Object.fromEntries(Object.entries(servers.natMap).map(([announced, address]) => [announced, tapOf(address)])),
       announced: (servers.announced ?? []).map((announced) => ({ ...announced, link: tapOf(announced.link) })),
     };

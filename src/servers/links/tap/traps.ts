@@ -21,6 +21,8 @@ interface SetTrap {
   readonly spec: TrapSpec;
   readonly onSprung: (request: TrappedRequest) => void;
   seen: number;
+  /** With `followedBy`: the connection of the counted request. */
+  followed?: TappedConnection;
   caught?: Catch;
   reply?: Piece<Reply>;
   /** Runs while the trap waits for the reply. */
@@ -30,6 +32,15 @@ interface SetTrap {
 
 const covers = ({ contender, nodes }: TrapSpec, { by, node }: Pick<TappedConnection['name'], 'by' | 'node'>): boolean =>
   by === contender && (nodes?.includes(node) ?? true);
+
+/** Counts a request. @returns whether the trap springs at it */
+const isAwaited = (trap: SetTrap, connection: TappedConnection, shape: string): boolean => {
+  const { spec, followed } = trap;
+  if (followed) return followed === connection && shape === spec.followedBy;
+  if ((spec.shape !== undefined && spec.shape !== shape) || ++trap.seen < spec.count) return false;
+  if (spec.followedBy !== undefined) trap.followed = connection;
+  return !trap.followed;
+};
 
 export class Traps implements ConnectionTraps {
   readonly #traps = new Map<number, SetTrap>();
@@ -47,9 +58,7 @@ export class Traps implements ConnectionTraps {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) continue;
-      if (spec.shape !== undefined && spec.shape !== bounded(request.shape)) continue;
-      trap.seen += 1;
-      if (trap.seen < spec.count) continue;
+      if (!isAwaited(trap, connection, bounded(request.shape))) continue;
       const holdsReply = spec.holds === 'reply';
       const errors = holdsReply ? [] : connection.errorsFor(request);
       const trapped = { id: request.id, node: connection.name.node, text: bounded(request.text), keys: boundedKeys(request.keys), errors };
@@ -77,6 +86,7 @@ export class Traps implements ConnectionTraps {
   holds(connection: TappedConnection, piece: Piece<unknown>): boolean {
     for (const { spec, caught, reply } of this.#traps.values()) {
       if (!caught || caught.passing.has(piece)) continue;
+      if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;
       if (spec.scope === 'contender' ? covers(spec, connection.name) : piece === caught.piece || piece === reply) return true;
     }
     return false;
@@ -91,8 +101,11 @@ export class Traps implements ConnectionTraps {
     const trap = this.#traps.get(id);
     if (!trap) return;
     trap.isClosed = true;
-    if (trap.spec.scope === 'connection') trap.caught?.connection.close();
-    else for (const connection of this.#connections) if (covers(trap.spec, connection.name)) connection.close();
+    const { spec, caught } = trap;
+    const isHit = (connection: TappedConnection): boolean =>
+      spec.scope === 'machine' ? connection.name.by === spec.contender && connection !== caught?.connection : covers(spec, connection.name);
+    if (spec.scope === 'connection') caught?.connection.close();
+    else for (const connection of this.#connections) if (isHit(connection)) connection.close();
   }
 
   /** Ends the trap, so that the error reaches the contender. @throws if the trap holds no request that can get this error */

@@ -63,7 +63,7 @@ describe('readComposeFile', () => {
       always.filter((name) => !/^(pod-|toxiproxy-)?(redis-)?\d$|^(nodes|ledger|sentinel.*|toxiproxy-(nodes|sentinels))$/.test(name)),
     ).toEqual([]);
     expect(new Set(Object.values(services).flatMap(({ profiles }) => profiles))).toEqual(
-      new Set(['etcd', 'postgresql', 'zookeeper', 'consul', 'kubernetes', 'cluster']),
+      new Set(['etcd', 'postgresql', 'zookeeper', 'consul', 'kubernetes', 'cluster', 'mysql']),
     );
   });
 

@@ -28,7 +28,7 @@ const PORTS_EACH = 100;
 
 const BYTES: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
-const servicePlan = (name: string, service: ComposeService, command = service.command): ServicePlan => ({
+export const servicePlan = (name: string, service: ComposeService, command = service.command): ServicePlan => ({
   name,
   image: service.image,
   ...(service.entrypoint && { entrypoint: service.entrypoint }),

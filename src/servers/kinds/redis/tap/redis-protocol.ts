@@ -38,7 +38,7 @@ export type ShapeEffect = 'writes' | 'creates';
 
 export interface RedisProtocolOptions {
   readonly keys: LockKeys;
-  readonly sampler: Sampler;
+  readonly sampler: Pick<Sampler, 'admit'>;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
   /** What each shape is for. The source of a script passes only once, on any connection. */

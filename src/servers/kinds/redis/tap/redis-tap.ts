@@ -7,7 +7,7 @@ import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
 import { Sampler } from './sampler.ts';
 
 export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
-  const sampler = new Sampler(clock);
+  const sampler = keys.recordsAll ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
   const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {

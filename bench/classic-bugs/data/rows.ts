@@ -1,0 +1,49 @@
+/** The rows of the table that are judged by their data. A row is a form in forms.mjs, and a column is a way to start its database. */
+import { join } from 'node:path';
+
+const [RACE, STALE] = ['data:race', 'data:stale-holder'];
+
+const CAUSES: Readonly<Record<string, readonly string[]>> = {
+  'release-before-commit': [RACE, STALE],
+  'read-before-lock': [RACE, STALE],
+  'wrong-key': [RACE],
+  'plain-lock': [STALE],
+  'checks-owner': [STALE],
+  'fenced-ignored': [STALE],
+  fenced: [],
+  conditional: [],
+  'for-update': [],
+  'voucher-unlocked': [RACE],
+  'voucher-lock-inside': [RACE, STALE],
+  'voucher-lock-outside': [STALE],
+  'no-transaction': ['data:half-done'],
+};
+
+const PROGRAM = join(import.meta.dirname, 'box-office.mjs');
+const SERVERS = {
+  data: ['--infra', 'local', '--on', 'single', '--data', 'postgresql'],
+  mysql: ['--infra', 'local', '--on', 'single', '--data', 'mysql'],
+  docker: ['--infra', 'docker', '--on', 'single', '--data', 'postgresql'],
+  stack: [
+    '--stack',
+    join(import.meta.dirname, 'compose.yml'),
+    '--env',
+    'REDIS_URL=redis://{redis}',
+    '--env',
+    'DATABASE_URL=postgresql://shop@{db}/postgres',
+  ],
+};
+const CALL = [
+  ...['--setup', `node '${PROGRAM}' migrate`, '--env', 'PORT={listen}', '--load', 'curl -s -X POST http://127.0.0.1:{listen}/'],
+  ...['--verify-sql', 'select seats + (select count(*) from tickets) = 500 from shows'],
+  ...['--verify-sql', 'select count(*) <= 1 from redemptions'],
+];
+
+export const DATA_CELLS = Object.entries(CAUSES).flatMap(([form, causes]) =>
+  Object.entries(form === 'release-before-commit' ? SERVERS : { data: SERVERS.data }).map(([way, servers]) => ({
+    lock: form,
+    way,
+    args: [...servers, ...CALL, '--', 'node', PROGRAM, form],
+    expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
+  })),
+);

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { onlyServers } from './commands/run-options.ts';
+import { sourcesOf } from './custom-lock/load-lock.ts';
+import { dataServerIn, withImpliedServers } from './data-options.ts';
+import { withDefaults } from './run-flags.ts';
+
+const MONGO = 'mongod --port {port}';
+
+it.each([
+  [
+    { on: 'single', data: 'postgresql' },
+    { on: 'single', data: 'postgresql' },
+  ],
+  [{ data: 'postgresql' }, { on: 'postgresql-single' }],
+  [{ on: 'postgresql', data: 'postgresql' }, { on: 'postgresql' }],
+  [
+    { on: 'single', data: MONGO },
+    { on: 'single', data: MONGO, infra: 'local' },
+  ],
+  [{ data: MONGO }, { server: [`data=${MONGO}`] }],
+  [
+    { on: 'mysql', env: { DATABASE_URL: 'mine' } },
+    { server: ['mysql'], env: expect.objectContaining({ DATABASE_URL: 'mine', MYSQL_HOST: '{host}' }) },
+  ],
+])('starts the right servers for %j', (typed, meant) => expect(withImpliedServers(typed)).toEqual(meant));
+
+it.each([
+  [{ on: 'postgresql', data: 'mysql' }, 'would both be DATABASE_URL'],
+  [{ on: 'single', data: MONGO, infra: 'docker' }, 'a command starts its server on this machine'],
+  [{ verifySql: [' '] }, '--verify-sql: it is empty'],
+  [{ settle: 5 }, 'none is given'],
+  [{ verify: ['true'], server: ['127.0.0.1:1'] }, 'needs fresh data'],
+])('refuses %j', (flags, words) => expect(() => sourcesOf(withDefaults(flags as never), ['app'])).toThrow(words));
+
+it('takes the usual names of a database', () => {
+  expect(['Postgres', 'MariaDB'].map((name) => dataServerIn(name))).toEqual(['postgresql', 'mysql']);
+  expect(() => dataServerIn('oracle')).toThrow('neither a known database');
+});
+
+it('points a second --on to --data, unless it only replaces the first', () => {
+  expect(onlyServers('sentinel', 'single')).toBe('sentinel');
+  expect(() => onlyServers('postgresql', 'single')).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining('--on single --data postgresql') }),
+  );
+});

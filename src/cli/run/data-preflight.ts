@@ -1,0 +1,63 @@
+/** The first run of a command with an invariant: calls in turn, before anything is known of the lock. */
+
+import { join, relative } from 'node:path';
+import { type CustomLock, type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { CALLS_IN_TURN, type CallProfile } from '../../model/data.ts';
+import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
+import type { LockDefinition } from '../../model/lock.ts';
+import { hasInvariant } from '../../model/service.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { StoppedWorkError } from '../../run/application/preflight/stopped-preflight.ts';
+import { type ExecuteOptions, execute } from '../../run/conductor/execute.ts';
+import { outcomesIn } from '../../run/hunt/data/case-outcomes.ts';
+import { topologyOfCases } from '../../run/hunt/data/data-sweep.ts';
+import { dataLockOf, LEARNING, storyOfCases } from '../../run/hunt/data/plan-data.ts';
+import { planStory } from '../../run/hunt/story-runner.ts';
+import type { Deployment } from '../../run/testbed/deployment.ts';
+import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { composePath } from '../../servers/runtime/package-root.ts';
+import { CUSTOM_LOCK_SERVERS, checkProgram, serversFor } from '../custom-lock/load-lock.ts';
+import { usersServersIn } from '../external-servers/external-servers.ts';
+import { seedIn } from '../selection/cells.ts';
+import { deploymentOf } from './prepare-runs.ts';
+import type { CommandContext } from './run-context.ts';
+
+export interface LearnedData {
+  /** The application, with its calls. */
+  readonly lock: LockDefinition;
+  readonly calls: CallProfile;
+  readonly result: RunResult;
+  readonly execution: Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment };
+}
+
+/** Undefined without an invariant. @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the invariant */
+export const preflightOfData = async (source: Source, context: CommandContext, signal: AbortSignal): Promise<LearnedData | undefined> => {
+  if (!hasInvariant(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
+  const { flags, progress, pool, onInternalError } = context;
+  const { infra, composeFile, ttl, env: environment = {} } = flags;
+  checkProgram(source.command[0] ?? '');
+  const usersServers = usersServersIn(flags, source);
+  const on = usersServers ? 'other' : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on);
+  using line = progress.ofRun('data');
+  line.doing('making calls in turn');
+  const deployment = await deploymentOf({ infra, usersServers, composeFile }, context);
+  const execution = { compose: readComposeFile(composeFile ?? composePath()), deployment, environment, pool, onInternalError };
+  const lease = ttl === undefined ? {} : { askedTtl: ttl };
+  const lock = dataLockOf(source, on, lease);
+  const [story, seed] = [storyOfCases([LEARNING], lock.customLock as CustomLock), seedIn(flags)];
+  const result = await execute(planStory(story, { lock, topology: topologyOfCases([], lock) }, seed, CALLS_IN_TURN), {
+    ...execution,
+    seed,
+    signal,
+  });
+  signal.throwIfAborted();
+  const { profile: calls } = await outcomesIn(result);
+  if (calls) return { lock: dataLockOf(source, on, { ...lease, calls }), calls, result, execution };
+  if (result.failure === undefined) throw new StoppedWorkError(result);
+  context.say(`The output of its copies is in ${relative('.', join(result.folder, 'logs'))}.`);
+  throw result.exitCode === EXIT.usage ? new UsageError(result.failure) : new CrashError(result.failure, result.lastLines ?? []);
+};
+
+/** The lock, so that the invariants are asked after each of its scenarios. */
+export const verifiedAfterRuns = (lock: LockDefinition, calls: CallProfile | undefined): LockDefinition =>
+  lock.customLock && calls ? { ...lock, customLock: { ...lock.customLock, traits: { ...lock.customLock.traits, calls } } } : lock;

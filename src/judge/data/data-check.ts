@@ -1,0 +1,67 @@
+/** The check `data`: the user's invariants hold after calls in turn, after each trial, and after a scenario. */
+
+import type { RunState } from '../../history/run-state.ts';
+import type { Body, EventOf } from '../../model/event.ts';
+import type { Nanos } from '../../model/time.ts';
+import type { CheckResult, CompleteCheckResult, Finding } from '../../model/verdict.ts';
+import type { Checker, Handlers } from '../checkers/checker.ts';
+import { inTurnFinding, raceFinding, scenarioFinding } from './data-findings.ts';
+
+export type Numbered<T extends Body['type']> = EventOf<T> & { readonly line: number };
+
+const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
+  check: 'data',
+  text,
+  contenders: [],
+  lines: [line],
+  counts: false,
+});
+
+export class DataCheck implements Checker {
+  readonly name = 'data';
+  readonly #run: RunState;
+  readonly #answers: Numbered<'verify'>[] = [];
+  readonly #races = new Map<string, Numbered<'race'>>();
+  #firstCallAt: Nanos | undefined;
+
+  constructor(run: RunState) {
+    this.#run = run;
+  }
+
+  readonly on: Handlers = {
+    verify: (event, line) => this.#answers.push({ ...event, line }),
+    race: (event, line) => this.#races.set(event.step, { ...event, line }),
+    call: ({ at }) => {
+      this.#firstCallAt ??= at;
+    },
+  };
+
+  conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
+    const failures = this.#answers.filter(({ result }) => result !== 'holds');
+    const findings = failures.map((answer) => this.#findingOf(answer, before));
+    const asked = this.#answers.filter(({ after }) => after !== 'setup').length;
+    const isOpen = asked === 0 || findings.length > 0;
+    // A scenario has a verdict on its lock, whatever the invariants say.
+    const open = this.#run.begin.data?.trials || failures.some(({ result }) => result === 'error') ? 'inconclusive' : 'info';
+    return {
+      name: this.name,
+      verdict: findings.some(({ counts }) => counts) ? 'fail' : isOpen ? open : 'pass',
+      measured: { what: 'answers of the invariants', value: `${failures.length} of ${this.#answers.length} not true` },
+      values: { asked, broken: failures.filter(({ result }) => result === 'broken').length, trials: this.#races.size },
+      findings,
+    };
+  }
+
+  #findingOf(answer: Numbered<'verify'>, before: readonly CheckResult[]): Finding {
+    const { step, after, result, invariant, output } = answer;
+    if (result === 'error') return doubt(`The invariant "${invariant}" could not run: ${output}.`, answer);
+    if (after === 'turns') return inTurnFinding(answer, this.#firstCallAt ?? 0, this.#run);
+    if (after === 'run') return scenarioFinding(answer, before, this.#run) ?? doubt(LOST_WRITES, answer);
+    const race = this.#races.get(step);
+    const failsControl = this.#answers.some((one) => one.step === step && one.after === 'control' && one.result !== 'holds');
+    if (!race || failsControl) return doubt(`The invariant "${invariant}" is false even without a race: ${output}.`, answer);
+    return raceFinding(answer, race, this.#run) ?? doubt('The invariant is false, but the held request is not in the history.', answer);
+  }
+}
+
+const LOST_WRITES = 'The invariant is false, but the test made a server lose writes that may be part of the data.';

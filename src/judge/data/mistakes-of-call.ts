@@ -1,0 +1,111 @@
+/** Names the mistake behind a race or a stale holder, where the requests of both calls prove it. */
+import { hasSucceeded, locksIn, subjectOf, useOf } from '../../history/call-requests.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import type { Nanos } from '../../model/time.ts';
+
+export interface Interleaving {
+  /** The requests of the call that was held. */
+  readonly first: readonly Exchange[];
+  readonly rival: readonly Exchange[];
+  readonly held: Exchange;
+}
+
+export interface CallMistake {
+  readonly title: string;
+  readonly advice: string;
+  /** The requests that prove it, each with a remark. */
+  readonly remarks: readonly (readonly [Exchange, string])[];
+}
+
+/** When it had certainly taken effect. A held or blocked request does so long after it was sent. */
+export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
+
+const isSameSubject = (one: Exchange, other: Exchange): boolean =>
+  one.node === other.node && subjectOf(one) !== undefined && subjectOf(one) === subjectOf(other);
+
+/** The successful writes of a call, without those of its locks. */
+export const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
+  const locks = locksIn(requests);
+  return requests.filter((one) => useOf(one) === 'write' && hasSucceeded(one) && !locks.some(({ acquire }) => isSameSubject(acquire, one)));
+};
+
+const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
+  requests.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
+
+/** The commit of its transaction, or the write itself. */
+const commitOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
+  (write.reply?.deferred &&
+    requests.find(({ commits, connection, line }) => commits && connection === write.connection && line > write.line)) ||
+  write;
+
+/** Each is tried with both calls in the place of the first. */
+type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
+
+const differentKeys: Rule = (own, other) => {
+  const [locks, others] = [locksIn(own), locksIn(other)];
+  const [[lock], [another]] = [locks, others];
+  if (!lock || !another || locks.some(({ key }) => others.some((one) => one.key === key))) return [];
+  return [
+    {
+      title: 'The copies lock different keys',
+      advice: 'Build the key only from the identity of the data that it guards. Leave out whatever names a process, a host or a request.',
+      remarks: [
+        [lock.acquire, 'one key'],
+        [another.acquire, 'another key'],
+      ],
+    },
+  ];
+};
+
+const releaseBeforeCommit: Rule = (own, other) =>
+  locksIn(own).flatMap(({ acquire, release }) =>
+    dataWrites(own).flatMap((write): CallMistake[] => {
+      const commit = commitOf(write, own);
+      if (!release || write.line < acquire.line || commit.line < release.line) return [];
+      const read = readsOf(write, other).find((one) => doneAt(one) > release.at && doneAt(one) < doneAt(commit));
+      if (!read) return [];
+      return [
+        {
+          title: `It releases its lock before it ${commit === write ? 'writes' : 'commits'}`,
+          advice: 'Take the lock outside the transaction, and release it only after the commit.',
+          remarks: [
+            [release, 'releases the lock'],
+            [read, 'reads the old data'],
+            [commit, 'too late'],
+          ],
+        },
+      ];
+    }),
+  );
+
+const readBeforeLock: Rule = (own, other) =>
+  locksIn(own).flatMap(({ acquire }) =>
+    dataWrites(other).flatMap((write): CallMistake[] => {
+      const read = readsOf(write, own).find((one) => one.line < acquire.line && doneAt(one) < doneAt(commitOf(write, other)));
+      const next = dataWrites(own).find(({ line }) => line > acquire.line);
+      const readsAgain = readsOf(write, own).some(({ line }) => line > acquire.line && line < (next?.line ?? 0));
+      if (!read || !next || readsAgain || write.at > doneAt(acquire)) return [];
+      return [
+        {
+          title: 'It reads before it locks',
+          advice: 'Read the data after the lock is granted. An ORM may need to be told to load the row again.',
+          remarks: [
+            [read, 'reads without the lock'],
+            [write, 'changes what was read'],
+            [acquire, 'locks only now'],
+          ],
+        },
+      ];
+    }),
+  );
+
+export const mistakeOfRace = ({ first, rival }: Interleaving): CallMistake | undefined =>
+  [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [...rule(first, rival), ...rule(rival, first)])[0];
+
+/** The first write of the held call that took effect after the hold. */
+export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined => {
+  const write = dataWrites(first).map((one) => (one.line < held.line ? commitOf(one, first) : one));
+  const ofLocks = locksIn(first).map(({ release }) => release);
+  const unread = first.filter((one) => useOf(one) === 'unknown' && !ofLocks.includes(one));
+  return [...write, ...unread].find((one) => one.line >= held.line && hasSucceeded(one));
+};

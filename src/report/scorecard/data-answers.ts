@@ -1,0 +1,60 @@
+/** What the trials of the data add to the answer of `test`. */
+
+import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault } from '../../model/data.ts';
+import { checkOf } from '../../model/failures.ts';
+import { plural } from '../../model/phrases.ts';
+import type { QuestionId } from '../../model/question.ts';
+import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
+import type { RunResult } from '../../model/verdict.ts';
+
+const faultOf = (question: QuestionId | undefined): DataFault | undefined =>
+  question === undefined ? 'race' : DATA_FAULT_NAMES.find((fault) => DATA_FAULTS[fault].some((one) => one === question));
+
+const hasHeld = (facts: DataFaultFacts | undefined): boolean => facts !== undefined && facts.trials > 0 && facts.held === facts.trials;
+
+/** The trials of a question. A run that asks none goes by the races. */
+export const dataTrialsOf = (data: DataFacts | undefined, question: QuestionId | undefined): DataFaultFacts | undefined =>
+  data?.faults[faultOf(question) ?? ''];
+
+/** The invariant has held in every trial of the question. */
+export const dataSurvives = (data: DataFacts | undefined, question: QuestionId | undefined): boolean =>
+  hasHeld(dataTrialsOf(data, question));
+
+/** Holders overlapped, and broke no duty. */
+export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean =>
+  verdict === 'violated' &&
+  failure === undefined &&
+  checks.every(
+    ({ name, verdict: own, findings }) => own !== 'fail' || (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
+  );
+
+/** The invariant holds under the fault that caused the overlap. */
+export const isHarmless = (result: RunResult, data: DataFacts | undefined): boolean => {
+  const question = result.asked?.question;
+  const isVerified =
+    result.checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass') && !dataTrialsOf(data, question)?.isBroken;
+  return isOnlyOverlap(result) && (isVerified || dataSurvives(data, question));
+};
+
+export const isDataBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'data';
+
+/** The trials without an answer. A fault that has broken the data needs no more of them. */
+export const dataTrialsLeft = (data: DataFacts | undefined): number =>
+  Object.values(data?.faults ?? {}).reduce((sum, { trials, held, isBroken }) => sum + (isBroken ? 0 : trials - held), 0);
+
+/** How the data was checked. Empty for a lock that has no data of its own. */
+export const dataInWords = (data: DataFacts | undefined, runs: readonly RunResult[]): string[] => {
+  if (!data) {
+    const isVerified = runs.some(({ checks }) => checks.some(({ name }) => name === 'data'));
+    const isApplication = runs.some(
+      ({ witness, checks }) => witness || checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null),
+    );
+    return isApplication && !isVerified ? ['Its data was not checked: add --verify-sql QUERY or --verify COMMAND.'] : [];
+  }
+  if (data.requests === 0) return ['The invariant was asked after each scenario. To make the races of one call too, add --load.'];
+  const held = Object.values(data.faults).reduce((sum, facts) => sum + facts.held, 0);
+  return [
+    `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}.`,
+    ...(data.withoutLock === undefined ? [] : [`Only the data was judged, since ${data.withoutLock.replace(/\.$/, '')}.`]),
+  ];
+};

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { readExit, readRows } from './invariants.ts';
+
+it.each([
+  [[{ ok: true }], 'holds', 'true'],
+  [[{ ok: false, sold: 3 }], 'broken', 'false, sold = 3'],
+  [[{ ok: true, paid: false }], 'broken', 'true, paid = false'],
+  [[{ ok: null }], 'broken', 'null'],
+  [[], 'broken', 'no row'],
+  [[{ count: '0' }], 'error', 'its first value is neither true nor false'],
+  [[{ ok: true }, { ok: false }], 'error', 'it returns 2 rows, and must return one'],
+])('reads the rows %j', (rows, result, output) => {
+  expect(readRows(rows.map(Object.entries))).toEqual({ result, output });
+});
+
+it('takes a verifier that could not run for no answer', () => {
+  expect([0, 1, 126, 127, 137, 'SIGSEGV'].map((end) => readExit({ end, output: '' }).result).join()).toBe(
+    'holds,broken,error,error,error,error',
+  );
+});
+
+it("keeps a verifier's last lines", () => {
+  expect(readExit({ end: 1, output: 'a\nb\r\nc\n\nd\n' }).output).toBe('exit code 1: b | c | d');
+});

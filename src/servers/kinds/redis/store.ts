@@ -1,0 +1,55 @@
+/** Saves and restores the keys of one Redis, in all its databases. A part is named `database:key`. */
+
+import { createHash } from 'node:crypto';
+import { Redis } from 'ioredis';
+import type { Millis } from '../../../model/time.ts';
+import type { Endpoint } from '../../../model/topology.ts';
+import { MOST_SAVED_ROWS, STATEMENT_LIMIT, type Store } from '../../store.ts';
+import { WATCH_CLIENT } from './watch-client.ts';
+
+interface Dump {
+  readonly value: Buffer;
+  /** 0 if it does not expire. */
+  readonly ttl: Millis;
+}
+
+/** Keys are bytes, and this encoding keeps each of them. */
+const BYTES = 'latin1';
+
+/** Undefined if it has too many keys. A replica has none of its own. */
+const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> => {
+  const [dumps, info] = [new Map<string, Dump>(), await client.info()];
+  if (!info.includes('role:master')) return dumps;
+  for (const [, db = '', count] of info.matchAll(/^db(\d+):keys=(\d+)/gm)) {
+    if (dumps.size + Number(count) > MOST_SAVED_ROWS) return undefined;
+    await client.select(db);
+    const dump = async (key: Buffer): Promise<void> => {
+      const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
+      if (value) dumps.set(`${db}:${key.toString(BYTES)}`, { value, ttl: ttl < 0 ? 0 : ttl + 1 });
+    };
+    await Promise.all((await client.keysBuffer('*')).map(dump));
+  }
+  return dumps;
+};
+
+export const redisStore = (endpoint: Endpoint): Store => {
+  const connected = async <T>(work: (client: Redis) => Promise<T>): Promise<T> => {
+    const client = new Redis({ ...endpoint, connectionName: WATCH_CLIENT, commandTimeout: STATEMENT_LIMIT, retryStrategy: () => null });
+    client.on('error', () => {}); // every command reports its own failure
+    return work(client).finally(() => client.disconnect());
+  };
+  return {
+    async fingerprints() {
+      const dumps = await connected(dumpAll);
+      return dumps && new Map([...dumps].map(([part, { value }]) => [part, createHash('sha1').update(value).digest('hex')]));
+    },
+    async save() {
+      const saved = await connected(dumpAll);
+      const restore = (client: Redis, part: string): Promise<unknown>[] => {
+        const [key, dump] = [Buffer.from(part.slice(part.indexOf(':') + 1), BYTES), saved?.get(part)];
+        return [client.select(Number.parseInt(part, 10)), dump ? client.restore(key, dump.ttl, dump.value, 'REPLACE') : client.del(key)];
+      };
+      return (changed) => connected(async (client) => void (await Promise.all(changed.flatMap((part) => restore(client, part)))));
+    },
+  };
+};
