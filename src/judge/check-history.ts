@@ -17,6 +17,7 @@ import { GuardedChecker } from './checkers/guarded-checker.ts';
 import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
 import { DataCheck } from './data/data-check.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
+import { DeliveryCheck } from './duties/delivery.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
@@ -39,7 +40,7 @@ export interface Judged extends Omit<Judgement, 'failures'>, Pick<RunResult, 'mi
 
 /** A run with trials of the data has no holds. */
 const checkersOf = (run: RunState): Checker[] => [
-  ...(run.begin.data?.trials ? [] : createCheckers(run)),
+  ...(run.begin.data?.trials ? [] : createCheckers(run, run.begin.jobs && [new DeliveryCheck(run)])),
   ...(run.begin.data ? [new DataCheck(run)] : []),
 ];
 

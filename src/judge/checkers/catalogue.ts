@@ -9,7 +9,6 @@ import type { Checker } from './checker.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { MutualExclusion } from './overlap/mutual-exclusion.ts';
 import { ContinuityCheck } from './safety/continuity.ts';
-import { DeliveryCheck } from './safety/delivery.ts';
 import { FencingCheck } from './safety/fencing.ts';
 import { GrantCheck } from './safety/grant.ts';
 import { Headcount } from './safety/headcount.ts';
@@ -18,10 +17,10 @@ import { OncePer } from './safety/once-per.ts';
 import { ReleaseCheck } from './safety/release.ts';
 import { callTokensCheck } from './safety/safeguards.ts';
 
-export const createCheckers = (run: RunState): readonly Checker[] => [
+export const createCheckers = (run: RunState, ofJobs: readonly Checker[] = []): readonly Checker[] => [
   new MutualExclusion(run),
   ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
-  ...(run.begin.jobs ? [new DeliveryCheck(run)] : []),
+  ...ofJobs,
   run.contract.permits ? new Headcount(run, run.contract.permits) : new LedgerCheck(run),
   run.begin.witness === 'work' ? callTokensCheck(run) : new FencingCheck(),
   new GrantCheck(run),

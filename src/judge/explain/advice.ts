@@ -7,7 +7,7 @@ import { skewBehind } from '../cause/clock-skew.ts';
 import type { Facts } from '../cause/facts.ts';
 import { precautionBehind } from '../cause/precaution.ts';
 import { provesBug } from '../cause/proved-bug.ts';
-import { waitedOutLease } from '../duties/failed-work.ts';
+import { waitedOutLease } from '../checkers/availability/left-lease.ts';
 import { OWN_IDENTITY } from '../duties/proof.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
 import { leadingMistake } from '../verdict/mistakes.ts';

@@ -94,3 +94,12 @@ it('prefers the lock to a marker that is set under it, and is named after the wo
   for (const order of ['o-1', 'o-2']) talk.create('c1', 'mutex').create('c1', `seen:${order}`).work('c1', order).remove('c1', 'mutex');
   expect(findLock(talk.run, { trustsNames: true })?.name).toBe('mutex');
 });
+
+it("takes no job's record for its lock", () => {
+  const record = (talk: Copies, copy: string, round: number) => {
+    const key = `job:${round}`;
+    talk.send(copy, 'SET NX', 'OK', { what: 'created', key }).work(copy, `${round}`).wait(5);
+    talk.send(copy, 'SETEX', 'OK', { what: 'overwritten', ttl: 600_000, key });
+  };
+  expect(lockOf(record)).toBeUndefined();
+});

@@ -5,6 +5,7 @@
 
 import { type Entry, releaseOf, renewalsOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import type { Change, Exchange } from '../../../history/traffic.ts';
 import type { HeldTurn } from '../../../history/turns.ts';
 import { namesKey } from '../../../model/conversation.ts';
@@ -145,6 +146,16 @@ const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
 /** A key that is left to expire may be a timer, such as that of a queue's check for stalled jobs. */
 const isTended = ({ entry }: Sighting): boolean => releaseOf(entry) !== undefined || renewalsOf(entry).length > 1;
 
+/** A queue keeps a record for each job, which its sender, its worker and its sweeper all write. It has no lease, and outlasts the work or was set without a condition. */
+const isRecordOfJobs = (candidate: Candidate): boolean => {
+  const { sightings } = candidate;
+  const isLeased = ({ hold, entry }: Sighting): boolean =>
+    entry.created.ephemeral === true || (firstExpiryOf(entry)?.earliestAt ?? NEVER) < hold.to;
+  const isGivenBack = sightings.every(isTakenAsLock) && sightings.some(({ entry }) => releaseOf(entry));
+  const hasKeyPerHold = new Set(keysOf(candidate).values()).size > Math.max(2, sightings.length / 2);
+  return hasKeyPerHold && !isGivenBack && 2 * sightings.filter(isLeased).length < sightings.length;
+};
+
 /** One piece of work may make several calls, and go on for a while after the last. */
 const tenureOf = ({ sightings }: Candidate): Tenure => {
   const grants = [...grouped(sightings, ({ entry }) => entry).values()];
@@ -232,7 +243,7 @@ export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: 
     .map((all) => withOneKeyEach(all) ?? [])
     .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }))
     .filter(({ naming, sightings }) => !trustsNames || naming !== undefined || sightings.some(({ entry }) => releaseOf(entry)))
-    .filter((candidate) => isConfirmed(candidate, run))
+    .filter((candidate) => isConfirmed(candidate, run) && !isRecordOfJobs(candidate))
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
     .toSorted((one, other) => other.signs.map((sign, index) => sign - (one.signs[index] ?? 0)).find(Boolean) ?? 0);

@@ -1,19 +1,19 @@
-/** Safety: counts an application's jobs, and compares what became of them with its promise. Without a promise, a loss or a repeat is only a caveat. */
+/** Deliver as promised: counts an application's jobs, and compares what became of them with its promise. Without a promise, a loss or a repeat is only a caveat. */
 
-import type { FaultSpan } from '../../../history/fault-spans.ts';
-import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../../history/jobs.ts';
-import type { RunState } from '../../../history/run-state.ts';
-import { type Piece, withEffect } from '../../../history/work-record.ts';
-import { forbidsLoss, forbidsRepeat } from '../../../model/delivery.ts';
-import type { ProofLine } from '../../../model/duty.ts';
-import { effectsOf } from '../../../model/fault-kinds.ts';
-import { grouped } from '../../../model/grouped.ts';
-import { duration, plural, span } from '../../../model/phrases.ts';
-import { nanos } from '../../../model/time.ts';
-import { BACKOFF } from '../../../model/tolerances.ts';
-import type { Finding } from '../../../model/verdict.ts';
-import { type Accusation, faultLine, findingOf } from '../../duties/proof.ts';
-import type { Checker, Handlers } from '../checker.ts';
+import type { FaultSpan } from '../../history/fault-spans.ts';
+import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../history/jobs.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { type Piece, withEffect } from '../../history/work-record.ts';
+import { forbidsLoss, forbidsRepeat } from '../../model/delivery.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { grouped } from '../../model/grouped.ts';
+import { duration, plural, span } from '../../model/phrases.ts';
+import { nanos } from '../../model/time.ts';
+import { BACKOFF } from '../../model/tolerances.ts';
+import type { Finding } from '../../model/verdict.ts';
+import type { Checker, Handlers } from '../checkers/checker.ts';
+import { type Accusation, faultLine, findingOf } from './proof.ts';
 
 interface Mishap extends Accusation {
   readonly harm: keyof typeof HARMS;

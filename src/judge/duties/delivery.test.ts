@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Delivery, Safeguards } from '../../../model/delivery.ts';
-import type { Exit } from '../../../model/event.ts';
-import { Talk } from '../../duties/talk.fixture.ts';
+import type { Delivery, Safeguards } from '../../model/delivery.ts';
+import type { Exit } from '../../model/event.ts';
+import { callTokensCheck } from '../checkers/safety/safeguards.ts';
 import { DeliveryCheck } from './delivery.ts';
-import { callTokensCheck } from './safeguards.ts';
+import { Talk } from './talk.fixture.ts';
 
 class Queue extends Talk {
   constructor(promise?: Delivery) {
