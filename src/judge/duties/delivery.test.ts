@@ -91,3 +91,7 @@ it("names a token that comes again after a restart, and not a leader's own", () 
   };
   expect([caveatsOf('c2'), caveatsOf('c1')]).toEqual([['token repeated'], []]);
 });
+
+it('names a migration that stays undone, although its promise allows a loss', () => {
+  expect(new Queue('at-most-once').brokenOff().wait(11_000).findings).toEqual(['job overdue']);
+});

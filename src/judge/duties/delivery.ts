@@ -103,7 +103,7 @@ const sharedKeys = ({ work }: RunState): Mishap[] => {
   );
 };
 
-/** Empty if the promise allows the mishap. A useless idempotency key is named even then. */
+/** Empty if the promise allows the mishap. A useless idempotency key is named even then, and so is a run that finished no job. */
 const judged = (mishap: Mishap, count: number, run: RunState): Finding[] => {
   const { name, harm, excuse } = mishap;
   const { caveat, isForbiddenBy, promise: fitting } = HARMS[harm];
@@ -111,7 +111,7 @@ const judged = (mishap: Mishap, count: number, run: RunState): Finding[] => {
   const isOfKey = name.endsWith('-key');
   const finding = findingOf({ ...mishap, text: `${mishap.text}${count > 1 ? ` That happened to ${count} jobs.` : ''}` }, run);
   if (isForbiddenBy(promise) && !excuse) return [finding];
-  if (promise && !isForbiddenBy(promise) && !isOfKey) return [];
+  if (promise && !isForbiddenBy(promise) && !isOfKey && withEffect(run.work.pieces).length > 0) return [];
   const { breach: _, class: __, ...plain } = finding;
   const why = excuse ? `the servers may have lost data in "${excuse.words}"` : `only --delivery ${fitting} or exactly-once forbids it`;
   return [{ ...plain, counts: false, why, caveat: excuse ? 'limit' : isOfKey ? 'wrong idempotency key' : caveat }];

@@ -42,7 +42,9 @@ export const settleWork = async ({ history: { watch, clock, writer }, contenders
       signal,
     );
   }
-  if (!jobs || ((isTrial || jobs.promise) && !forbidsLoss(jobs.promise))) return;
+  // No promise allows all work to stop, as it does behind the stuck lock of a migration.
+  const hasWorked = run.work.pieces.some(({ outcome }) => outcome === 'done');
+  if (!jobs || ((isTrial || jobs.promise) && !forbidsLoss(jobs.promise) && hasWorked)) return;
   if (run.work.submissions.length > 0) await Promise.all(contenders.alive.map((copy) => contenders.gate(copy, 'acquire', 'closed')));
   // Jobs that break off from now on would keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));

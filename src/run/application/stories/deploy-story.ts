@@ -27,5 +27,7 @@ export const deployStory = (application: Application, end: 'within-grace' | 'pas
     { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + SLACK },
   ];
   const base = story(application, { steps, copies: 3, expect: holds('a holder keeps its lock until its work has ended') });
-  return { ...base, workload: { ...base.workload, waiting: ['c3'], roles: { c3: { connects: 'late' } } } };
+  // However rare the work is, only its next hold shows that the lock is free again. Work that is done once is awaited as a job.
+  const recovery = { ...base.recovery, grants: application.worksOnce ? 0 : Math.max(1, base.recovery.grants) };
+  return { ...base, recovery, workload: { ...base.workload, waiting: ['c3'], roles: { c3: { connects: 'late' } } } };
 };
