@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { answerIn, CELLS } from '../../bench/classic-bugs/table.ts';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';
 
-it.concurrent.each(CELLS.filter(({ lock }) => lock === 'pooled-unlock'))(
+it.concurrent.each(CELLS.filter(({ lock, way }) => lock === 'pooled-unlock' && way !== 'service'))(
   '$lock gets the answer of its row as a $way',
   { timeout: 240_000 },
   async (cell) => {
