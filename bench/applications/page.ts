@@ -66,7 +66,7 @@ These answers come from each project's source, with its default settings. [Test 
 | Celery 5.7.0 | is finished | is lost. With \`acks_late\` on Redis, it runs again after an hour | is retried only on request | \`apps/worker.py\`, \`app/defaults.py\`, kombu's \`redis.py\` |
 | Huey 3.5.5 | is interrupted and lost, since its graceful signal is SIGINT | is lost | is retried only with \`retries\` | \`consumer.py\`, \`storage.py\`, \`api.py\` |
 | pg-boss 10.3.3 | as a crash, unless your handler calls \`stop()\`, which waits 30 s and then fails the job | runs again after it expires, in 15 min | is retried twice | \`index.js\`, \`plans.js\` |
-| Procrastinate 3.10.0 | is finished | stays stalled until a task of yours retries it | is retried only with \`retry\` | \`worker.py\`, \`manager.py\`, \`blueprints.py\` |
+| Procrastinate 3.10.0 | is finished, but without heartbeats, so a task that retries stalled jobs can start it again meanwhile | stays stalled until a task of yours retries it | is retried only with \`retry\` | \`worker.py\`, \`manager.py\`, \`blueprints.py\` |
 | saq 0.13.2 | is cancelled, and queued again | is swept each minute, and runs again if it has tries left | is retried only if \`retries\` is above 1 | \`worker.py\`, \`queue.py\`, \`job.py\` |
 | Sidekiq 6.4.1 | gets 25 s to finish, and is then queued again | is lost | is retried 25 times, first after 15 s or more | \`manager.rb\`, \`fetch.rb\`, \`job_retry.rb\` |
 
