@@ -13,6 +13,8 @@ import type { Assignment } from './protocol.ts';
 
 /** Between two requests, so that other copies get the lock too. A workload's `retry` may ask for more. */
 const LEAST_LOAD_PAUSE: Millis = 30;
+/** Each request starts a process. A call to the work address lasts for two of these pauses, so a rival still meets every hold. */
+const WORK_LOAD_PAUSE: Millis = USUAL_WORK / 2;
 
 /** Between two jobs, so that one worker keeps up with the jobs of all copies. */
 const JOB_PAUSE: Millis = 4 * USUAL_WORK;
@@ -62,7 +64,8 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
       if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) await service.load();
       context.ready();
     }
-    return sendLoad(service, Math.max(submitsJobs ? JOB_PAUSE : LEAST_LOAD_PAUSE, assignment.workload.retry[0]), { ...context, stop });
+    const least = submitsJobs ? JOB_PAUSE : traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
+    return sendLoad(service, Math.max(least, assignment.workload.retry[0]), { ...context, stop });
   };
   const stopped = new Promise((resolve) => (stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true })));
   try {
