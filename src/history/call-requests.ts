@@ -15,6 +15,8 @@ export type RequestUse = 'chatter' | 'control' | 'commit' | 'read' | 'write' | '
 const STATEMENT = /^([A-Z]+) (?:(\S+) )?[\da-f]{6}$/;
 const CHATTER =
   /^(?:connect|disconnect|prepare|cancel|SET|RESET|SHOW|SELECT|CREATE|ALTER|DROP|PREPARE|DEALLOCATE|AUTH|HELLO|INFO|QUIT|ECHO|ROLE|CLIENT|COMMAND|CONFIG|CLUSTER|SCRIPT)\b/;
+/** A driver or an ORM reads these tables at its first use. */
+const CATALOGUE = /^"?(?:information_schema|pg_(?:catalog|type|class|attribute|index|range|enum|namespace|constraint))\b/;
 const CONTROL = /^(?:BEGIN|START|SAVEPOINT|RELEASE|ROLLBACK|ABORT|MULTI|DISCARD|UNWATCH)\b/;
 const SQL_WRITE = /^(?:INSERT|UPDATE|DELETE|MERGE|REPLACE)$/;
 const REDIS_READ = /^(?:[HM]*GET(?:ALL)?|H?EXISTS|P?TTL|TYPE|WATCH|\w+(?:LEN|CARD)|SISMEMBER|SMEMBERS|[LZ]RANGE\w*|ZSCORE|\w*SUBSCRIBE)$/;
@@ -23,7 +25,8 @@ const SQL_LOCK = /^(?:pg_(?:try_)?advisory_(?:xact_)?lock|get_lock)/;
 const SQL_UNLOCK = /^(?:pg_advisory_unlock|release_lock)/;
 
 export const useOf = ({ topic, shape, commits }: Exchange): RequestUse => {
-  const verb = STATEMENT.exec(shape)?.[1];
+  const [, verb, subject = ''] = STATEMENT.exec(shape) ?? [];
+  if (CATALOGUE.test(subject)) return 'chatter';
   if (verb !== undefined) return SQL_WRITE.test(verb) ? 'write' : verb === 'SELECT' ? 'read' : 'unknown';
   if (commits) return 'commit';
   if (topic === 'heartbeat' || (topic === 'other' && CHATTER.test(shape))) return 'chatter';

@@ -134,3 +134,6 @@ export type DataLine = CallLine | RaceLine | VerifyLine | ProfileLine;
 
 /** The scenario of the first run of a command with an invariant. */
 export const CALLS_IN_TURN = 'calls-in-turn';
+
+/** Why other faults have no answer. */
+export const RACE_FIRST = 'a race breaks the data first';

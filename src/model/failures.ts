@@ -467,7 +467,7 @@ export const BREACHES = {
     duty: 'keep the data right',
     title: 'Two calls at once break the data',
     advice:
-      'Let no other call come between the read and the write that depends on it. Use SELECT … FOR UPDATE in one transaction, a conditional write, or a unique index.',
+      'Let no other call come between the read and the write that depends on it. Use a conditional write or a unique index, or first lock a row that both calls need with SELECT … FOR UPDATE.',
     endsLock: false,
   },
   'data:stale-holder': {

@@ -1,7 +1,8 @@
 /** `test` with an invariant: the races first, and then the other trials of the data beside the test of the lock. */
 
+import { RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
-import { DataSweep, RACE_FIRST, topologyOfCases } from '../../run/hunt/data/data-sweep.ts';
+import { DataSweep, topologyOfCases } from '../../run/hunt/data/data-sweep.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
 import { MYSQL } from '../data-options.ts';

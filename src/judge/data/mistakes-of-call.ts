@@ -67,7 +67,10 @@ const releaseBeforeCommit: Rule = (own, other) =>
       return [
         {
           title: `It releases its lock before it ${commit === write ? 'writes' : 'commits'}`,
-          advice: 'Take the lock outside the transaction, and release it only after the commit.',
+          advice:
+            commit === write
+              ? 'Keep the lock from the first read until after the last write.'
+              : 'Take the lock outside the transaction, and release it only after the commit.',
           remarks: [
             [release, 'releases the lock'],
             [read, 'reads the old data'],

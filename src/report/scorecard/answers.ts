@@ -2,6 +2,7 @@
 
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
+import { RACE_FIRST } from '../../model/data.ts';
 import { CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
@@ -253,11 +254,18 @@ export const answersOf = ({
       return { ...row, ...SURVIVES, label: DATA_SURVIVES, parts: [overlaps ? `holders overlap, and ${held}` : held] };
     }
     const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
-    if (data?.withoutLock !== undefined)
+    if (data?.withoutLock !== undefined || (trials && !trials.skipped && evidence.runs.length === 0))
       return {
         ...row,
         ...NOT_TESTED,
-        parts: [trials?.skipped ?? (trials ? 'a trial of the data has no answer' : 'only the scenarios of a lock ask this')],
+        parts: [
+          trials?.skipped ??
+            (trials
+              ? data?.faults['race']?.isBroken
+                ? RACE_FIRST
+                : 'a trial of the data has no answer'
+              : 'only the scenarios of a lock ask this'),
+        ],
       };
     if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
     return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };

@@ -16,9 +16,9 @@ const hasHeld = (facts: DataFaultFacts | undefined): boolean => facts !== undefi
 export const dataTrialsOf = (data: DataFacts | undefined, question: QuestionId | undefined): DataFaultFacts | undefined =>
   data?.faults[faultOf(question) ?? ''];
 
-/** The invariant has held in every trial of the question. */
+/** The invariant has held in every trial of the question. Only a kill is tried at a request at which a race breaks it. */
 export const dataSurvives = (data: DataFacts | undefined, question: QuestionId | undefined): boolean =>
-  hasHeld(dataTrialsOf(data, question));
+  hasHeld(dataTrialsOf(data, question)) && (question === 'holder-dies' || !data?.faults['race']?.isBroken);
 
 /** Holders overlapped, and broke no duty. */
 export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean =>
@@ -54,7 +54,7 @@ export const dataInWords = (data: DataFacts | undefined, runs: readonly RunResul
   if (data.requests === 0) return ['The invariant was asked after each scenario. To make the races of one call too, add --load.'];
   const held = Object.values(data.faults).reduce((sum, facts) => sum + facts.held, 0);
   return [
-    `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}.`,
+    `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}${Object.values(data.faults).some(({ isBroken }) => isBroken) ? ', and failed in others' : ''}.`,
     ...(data.withoutLock === undefined ? [] : [`Only the data was judged, since ${data.withoutLock.replace(/\.$/, '')}.`]),
   ];
 };

@@ -12,7 +12,7 @@ import { aimAtRequests, type SprungTrap } from '../faults/at-request.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import type { AimableFault } from '../faults/fault.ts';
 import type { TrialRunner, TrialsOptions } from '../nemesis/trial/trials.ts';
-import { CALL_LIMIT, type Calls } from './calls.ts';
+import { type AppCall, CALL_LIMIT, type Calls } from './calls.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 import { failureAmong } from './invariants.ts';
 import { Rival } from './rival.ts';
@@ -20,6 +20,9 @@ import type { SavedData } from './stores.ts';
 
 /** The preflight has made this many calls in turn. */
 const VERIFIED_CALLS = 3;
+
+type EndFault = () => Promise<void>;
+type HeldCall = SprungTrap & { readonly copy: string; readonly call: AppCall };
 
 /** A fault was not proved, or not healed. The history says which. */
 class UnprovedError extends Error {}
@@ -93,8 +96,7 @@ export class DataTrials implements TrialRunner {
       await this.#inject(`${step}-cut`, { kind: 'cut-replication' });
   }
 
-  /** @returns a function that ends the fault */
-  async #strike(step: string, { fault, spec }: Planned, victim: string): Promise<() => Promise<void>> {
+  async #strike(step: string, { fault, spec }: Planned, victim: string): Promise<EndFault> {
     if (!spec) return async () => {};
     const name = `${step}-${fault}`;
     await this.#inject(name, 'contender' in spec ? { ...spec, contender: victim } : spec);
@@ -114,7 +116,7 @@ export class DataTrials implements TrialRunner {
   }
 
   /** Begins a call. Either copy may do the work that follows its reply. Undefined if the request does not come. */
-  async #hold(step: string, at: CallRequest, scope: TrapSpec['scope']) {
+  async #hold(step: string, at: CallRequest, scope: TrapSpec['scope']): Promise<HeldCall | undefined> {
     const copies = this.#profile.isAsync ? COPIES : [VICTIM];
     const traps = await Promise.all(copies.map(async (copy) => ({ copy, trap: await this.#bed.setTrap(copy, at, scope) })));
     const sprung: (SprungTrap & { readonly copy: string })[] = [];
@@ -129,35 +131,44 @@ export class DataTrials implements TrialRunner {
     return { ...held, call };
   }
 
+  /** The request never arrives. The copy starts again at once, as under a supervisor, and the rival's call is the client's retry. */
+  async #kill(step: string, trial: Planned, { copy, call, trap }: HeldCall, rival: Rival): Promise<EndFault> {
+    const restart = await this.#strike(step, trial, copy);
+    call.abandon();
+    await trap.close();
+    await this.#calls.caller.forget(copy);
+    await Promise.all([restart(), rival.tryOnce().then(() => rival.keepTrying(trial.patience ?? 0))]);
+    return async () => {};
+  }
+
+  /** The rival's first try shows whether anything keeps it out. The fault comes after that. */
+  async #keepHeld(step: string, trial: Planned, held: HeldCall, rival: Rival): Promise<EndFault> {
+    await rival.tryOnce();
+    const [endFault, { barrier }] = [await this.#strike(step, trial, held.copy), rival.facts];
+    // A lock without a lease ends when its server gives up the connection, which may not be the one with the work.
+    if (trial.fault === 'cut' && this.#profile.lease === undefined && barrier !== undefined) {
+      const closing = aimAtRequests('close-before', [held], { contender: held.copy, scope: 'machine', nodes: [barrier] });
+      await this.#inject(`${step}-close`, {
+        kind: 'close-before',
+        aim: async () => ({ ...closing, words: `close the other connections of ${held.copy}` }),
+      });
+      this.#cold.add(held.copy);
+    }
+    if (trial.patience !== undefined) await rival.keepTrying(trial.patience);
+    return endFault;
+  }
+
   /** @returns whether the request came */
   async #race(step: string, trial: Planned, at: CallRequest): Promise<boolean> {
-    const [bed, calls, { fault, patience }] = [this.#bed, this.#calls, trial];
+    const [bed, calls, { fault }] = [this.#bed, this.#calls, trial];
     await this.#beforeCall(step, trial);
     const held = await this.#hold(step, at, fault === 'cut' ? 'machine' : 'connection');
     if (!held) return false;
-    const { copy: victim, call, trap, request } = held;
+    const { copy: victim, call, request } = held;
     const name = victim === VICTIM ? RIVAL : VICTIM;
     const rival = new Rival(bed, this.#profile, () => calls.begin(step, name, victim));
 
-    await rival.tryOnce();
-    const endFault = await this.#strike(step, trial, victim);
-    if (fault === 'kill') {
-      call.abandon();
-      await trap.close();
-      await calls.caller.forget(victim);
-    }
-    // A lock without a lease ends when its server gives up the connection, which may not be the one with the work.
-    if (fault === 'cut' && this.#profile.lease === undefined && rival.facts.barrier !== undefined) {
-      const closing = aimAtRequests('close-before', [held], { contender: victim, scope: 'machine', nodes: [rival.facts.barrier] });
-      await this.#inject(`${step}-close`, {
-        kind: 'close-before',
-        aim: async () => ({ ...closing, words: `close the other connections of ${victim}` }),
-      });
-      this.#cold.add(victim);
-    }
-    // A killed copy starts again at once, as under a supervisor.
-    await Promise.all([fault === 'kill' && endFault(), patience !== undefined && rival.keepTrying(patience)]);
-
+    const endFault = await (fault === 'kill' ? this.#kill(step, trial, held, rival) : this.#keepHeld(step, trial, held, rival));
     const releasedAt = bed.now;
     for (const part of [step, `${step}-close`]) await this.#heal(part);
     if (fault === 'pause') await endFault();

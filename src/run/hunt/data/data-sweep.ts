@@ -5,7 +5,15 @@
 
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { CustomLock } from '../../../model/custom-lock.ts';
-import { type CallProfile, type CallRequest, DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, isServerFault } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type CallRequest,
+  DATA_FAULT_NAMES,
+  DATA_FAULTS,
+  type DataFault,
+  isServerFault,
+  RACE_FIRST,
+} from '../../../model/data.ts';
 import type { Breach } from '../../../model/duty.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
@@ -26,7 +34,6 @@ import { type CaseOutcome, outcomesIn } from './case-outcomes.ts';
 import { casesAt, controlOf, type DataCase, faultFor, storyOfCases, type Terrain } from './plan-data.ts';
 
 const LATER_FAULTS = DATA_FAULT_NAMES.filter((fault) => fault !== 'race');
-export const RACE_FIRST = 'a race breaks the data first';
 const CONFIRMATIONS = 2;
 /** The longest wait for a dead holder's lock, unless a server shows its lease or `--ttl` states it. */
 const TAKEOVER_LIMIT: Millis = 35_000;
@@ -120,7 +127,8 @@ export class DataSweep {
     const plan = (fault: DataFault): readonly DataCase[] | string => {
       const spec = faultFor(fault, terrain);
       // Where no rival is kept out, a longer hold shows only what the holder's own timeouts do.
-      const places = fault === 'kill' ? sound : guarded.length > 0 || this.hasRace ? guarded : sound.slice(0, 2);
+      const places =
+        fault === 'kill' ? calls.requests.map((at) => ({ at })) : guarded.length > 0 || this.hasRace ? guarded : sound.slice(0, 2);
       if (places.length === 0 || (this.hasRace && fault !== 'pause' && fault !== 'kill'))
         return this.hasRace ? RACE_FIRST : 'its races have no answer';
       if (typeof spec === 'string') return spec;
@@ -155,13 +163,14 @@ export class DataSweep {
   async #measureLease(place: { at: CallRequest; foundDone: true | undefined } | undefined, terrain: Terrain): Promise<Millis | undefined> {
     const { calls, doing } = this.#options;
     const stated = 2 * (this.#lock.traits.askedTtl ?? 0);
-    if (!place) return 0;
+    if (!place) return Math.min(calls.lease ?? 0, WORK_LIMIT);
     if (calls.lease !== undefined) return calls.lease <= Math.max(WORK_LIMIT, stated) ? calls.lease : undefined;
     doing("timing the takeover of a dead holder's lock");
     const patience = Math.max(place.foundDone ? CLAIM_LIMIT : TAKEOVER_LIMIT, stated);
     const cases = casesAt('kill', [place.at], calls, { spec: faultFor('kill', terrain) as FaultSpec, patience });
     const [{ race } = {}] = (await this.#run(cases))?.outcomes ?? [];
-    return race?.enteredAfter ?? (place.foundDone && 0);
+    if (race && race.barrier === undefined) return 0;
+    return race?.enteredAfter === undefined ? place.foundDone && 0 : race.enteredAfter + RIVAL_DELAY / 2;
   }
 
   async #tryAll(cases: readonly DataCase[]): Promise<void> {

@@ -80,7 +80,8 @@ export const faultFor = (fault: DataFault, { lock: { on, source }, calls, barrie
       ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
       : 'the test cannot move the clock of these servers';
   if (fault === 'failover' && !can(on, 'succession')) return 'no server can take over';
-  if (!hasDataElsewhere && (fault === 'failover' || !on.startsWith('postgresql'))) return "the data's own server would lose writes";
+  const isDurable = on.startsWith('postgresql') || lockServer === 'mysql';
+  if (!hasDataElsewhere && (fault === 'failover' || !isDurable)) return "the data's own server would lose writes";
   if (fault === 'failover') return { kind: 'kill', nodes: 'primary' };
   return can(on, 'redis') && can(on, 'succession')
     ? 'a restart of the primary is a failover'
