@@ -2,6 +2,7 @@
 
 import { RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
+import { duration } from '../../model/phrases.ts';
 import { DataSweep, topologyOfCases } from '../../run/hunt/data/data-sweep.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
@@ -75,6 +76,7 @@ export const testData = async (
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     // Only scenarios count the jobs.
     if (flags.delivery) return await testLock(signal, {});
+    if (sweep.isLeaseTooLong) return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
     if (!sweep.hasBarrier && !calls.locks) return skipLock('nothing keeps a second call out');
     await testLock(signal, calls.loop ? { calls } : { asked }).catch((error: unknown) => {
       // The data has its answer without a lock that the test can follow.

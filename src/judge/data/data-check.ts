@@ -46,7 +46,7 @@ export class DataCheck implements Checker {
     return {
       name: this.name,
       verdict: findings.some(({ counts }) => counts) ? 'fail' : isOpen ? open : 'pass',
-      measured: { what: 'answers of the invariants', value: `${failures.length} of ${this.#answers.length} not true` },
+      measured: { what: 'answers of the invariants', value: `${this.#answers.length - failures.length} of ${this.#answers.length} true` },
       values: { asked, broken: failures.filter(({ result }) => result === 'broken').length, trials: this.#races.size },
       findings,
     };

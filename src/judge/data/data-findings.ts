@@ -8,7 +8,7 @@ import type { EventOf } from '../../model/event.ts';
 import { BREACHES, type BreachName, breachClassOf } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { grouped } from '../../model/grouped.ts';
-import { list, span } from '../../model/phrases.ts';
+import { list, plural, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
@@ -58,7 +58,7 @@ const requestLines = (requests: readonly Exchange[], remarks: ReadonlyMap<Exchan
     const isRepeat = requests.some((other) => other.line < one.line && other.by === one.by && signatureOf(other) === signatureOf(one));
     return remarks.has(one) ? 0 : useOf(one) === 'read' && !written.includes(subjectOf(one)) ? 3 : isRepeat ? 2 : 1;
   };
-  return kinds
+  const shown = kinds
     .toSorted((one, other) => rankOf(one) - rankOf(other) || one[0].line - other[0].line)
     .slice(0, REQUESTS_SHOWN)
     .map(([request, ...repeats]) => {
@@ -66,16 +66,23 @@ const requestLines = (requests: readonly Exchange[], remarks: ReadonlyMap<Exchan
       const outcome = [reply?.text ?? 'no reply', repeats.length > 0 && `${repeats.length + 1} times`, remarks.get(request)];
       return { at: doneAt(request), line, actor: by, node, text: requestInWords(request), outcome: outcome.filter(Boolean).join(', ') };
     });
+  const last = shown.toSorted((one, other) => one.at - other.at).at(-1);
+  const omitted = kinds.length - shown.length;
+  return last && omitted > 0
+    ? [...shown, { at: last.at, line: last.line, actor: 'test', text: `(${plural(omitted, 'other request')} not shown)` }]
+    : shown;
 };
+
+const withoutOrmNoise = (sql: string): string => sql.replaceAll(/"\w+"\.|"/g, '').replace(/^SELECT .{40,}? FROM /, 'SELECT … FROM ');
 
 /** Without values, the text of a Redis command lacks its options. */
 const requestInWords = ({ text, shape, keys = [] }: Exchange): string =>
-  keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape) ? `${shape} ${keys.join(' ')}` : text;
+  keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape) ? `${shape} ${keys.join(' ')}` : withoutOrmNoise(text);
 
 const faultLines = ({ faults }: RunState, from: Nanos, to: Nanos): ProofLine[] =>
   faults.all
     .filter(({ injectAt }) => injectAt >= from && injectAt <= to)
-    .map(({ injectAt, injectLine, words }) => ({ at: injectAt, line: injectLine, actor: 'test', text: words }));
+    .map(({ injectAt, injectLine, words }) => ({ at: injectAt, line: injectLine, actor: 'test', text: withoutOrmNoise(words) }));
 
 export const inTurnFinding = (answer: Answer, from: Nanos, { begin, traffic }: RunState): Finding => {
   const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, from, answer.at)).filter(isWork);

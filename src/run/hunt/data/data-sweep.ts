@@ -93,6 +93,11 @@ export class DataSweep {
     return this.#confirmed.has('data:race') && !this.#options.ignored.includes('data:race');
   }
 
+  /** A server shows the lease, and `--ttl` has not agreed to wait for so long. */
+  get isLeaseTooLong(): boolean {
+    return (this.#options.calls.lease ?? 0) > Math.max(WORK_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0));
+  }
+
   /** Whether something has kept a rival out in a race. */
   get hasBarrier(): boolean {
     return [...this.#outcomes.values()].some(({ race }) => race?.barrier !== undefined);
@@ -164,7 +169,7 @@ export class DataSweep {
     const { calls, doing } = this.#options;
     const stated = 2 * (this.#lock.traits.askedTtl ?? 0);
     if (!place) return Math.min(calls.lease ?? 0, WORK_LIMIT);
-    if (calls.lease !== undefined) return calls.lease <= Math.max(WORK_LIMIT, stated) ? calls.lease : undefined;
+    if (calls.lease !== undefined) return this.isLeaseTooLong ? undefined : calls.lease;
     doing("timing the takeover of a dead holder's lock");
     const patience = Math.max(place.foundDone ? CLAIM_LIMIT : TAKEOVER_LIMIT, stated);
     const cases = casesAt('kill', [place.at], calls, { spec: faultFor('kill', terrain) as FaultSpec, patience });
