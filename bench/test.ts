@@ -16,7 +16,10 @@ import { readRows } from './libraries/libraries.ts';
 
 const USUAL = ['readme', 'python', 'kazoo-zookeeper-single', 'redisson-single'];
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { earlier: { type: 'string' }, install: { type: 'boolean' } } });
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { earlier: { type: 'string' }, install: { type: 'boolean' } },
+});
 
 /** @returns the folder in which the shell command has run */
 const installed = (name: string, command: string): string => {
@@ -60,7 +63,9 @@ const timed = (label: string, build: string, name: string, words: readonly strin
   if (stdout === '') throw new Error(`${name}: ${stderr}`);
   writeFileSync(join(cwd, 'test.json'), stdout);
   const { runs, answer }: JsonDocument = JSON.parse(stdout);
-  console.log(`${name}, ${label}: ${wall.toFixed(0)} s, ${cpu.toFixed(0)} s of CPU time, ${runs.length} runs, exit ${status}. ${answer?.notes.join(' ')}`);
+  console.log(
+    `${name}, ${label}: ${wall.toFixed(0)} s, ${cpu.toFixed(0)} s of CPU time, ${runs.length} runs, exit ${status}. ${answer?.notes.join(' ')}`,
+  );
   return { wall, cpu };
 };
 
@@ -70,6 +75,7 @@ if (!values.install) {
   for (const [name, words] of cases) {
     const earlier = values.earlier && timed('earlier', values.earlier, name, words);
     const now = timed('now', ROOT, name, words);
-    if (earlier) console.log(`${name}: ${(now.wall / earlier.wall).toFixed(2)} of the time, ${(now.cpu / earlier.cpu).toFixed(2)} of the CPU time`);
+    if (earlier)
+      console.log(`${name}: ${(now.wall / earlier.wall).toFixed(2)} of the time, ${(now.cpu / earlier.cpu).toFixed(2)} of the CPU time`);
   }
 }

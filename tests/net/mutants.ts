@@ -12,13 +12,15 @@ interface Mutant {
   readonly overlooks: (finding: Finding) => boolean;
 }
 
+/** The mutants of their duties cover these checks. */
+const FAIL_ONLY_BY_BREACH: readonly string[] = ['delivery', 'data'];
+
 export const MUTANTS: readonly Mutant[] = [
   ...Object.keys(DUTIES).map((duty) => ({
     name: `the duty "${duty}"`,
     overlooks: ({ breach }: Finding) => breach !== undefined && BREACHES[breach.name].duty === duty,
   })),
-  // `delivery` fails only by a breach, so the mutant of its duty covers it.
-  ...CHECK_NAMES.filter((name) => CHECKS[name].decides !== 'nothing' && name !== 'delivery').map((name) => ({
+  ...CHECK_NAMES.filter((name) => CHECKS[name].decides !== 'nothing' && !FAIL_ONLY_BY_BREACH.includes(name)).map((name) => ({
     name: `the check ${name}`,
     overlooks: ({ check, breach }: Finding) => check === name && !breach,
   })),
