@@ -61,17 +61,6 @@ export const doesWorkOf = (model: readonly string[], signatures: readonly string
   return missingFrom(signatures, writes.some((signature) => !signature.startsWith('commit ')) ? writes : model).length === 0;
 };
 
-/** Leaves out the requests that idle copies send too, and commits without work. A poll counts once it has found something. */
-export const withoutBackground = (requests: readonly Exchange[], background: readonly string[] = []): Exchange[] => {
-  const working = new Set<number>();
-  const polled = new Set(background.map((signature) => signature.replace(/\w+$/, 'pending')));
-  return requests.filter((request) => {
-    if (useOf(request) === 'commit') return working.delete(request.connection);
-    if (request.topic !== 'burst' && (background.includes(signatureOf(request)) || polled.has(signatureOf(request)))) return false;
-    return working.add(request.connection);
-  });
-};
-
 /** A lock that one call has taken. */
 export interface CallLock {
   readonly acquire: Exchange;

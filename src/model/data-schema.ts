@@ -12,6 +12,7 @@ const request = z.strictObject({
   shape: z.string(),
   count: z.number().int().min(1),
   followedBy: z.string().optional(),
+  notOn: z.array(z.string()).optional(),
   writes: flag,
 });
 
@@ -27,6 +28,7 @@ export const callProfileSchema = z.object({
   second: signatures,
   repeats: z.boolean(),
   background: signatures,
+  idleKeys: z.array(z.string()).optional(),
   gap: time,
   isAsync: z.boolean(),
   restores: z.boolean(),

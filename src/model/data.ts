@@ -38,6 +38,8 @@ export interface CallRequest {
   readonly count: number;
   /** Background work commits too. So a commit is found through the last statement of its transaction, and this is the commit's own shape. */
   readonly followedBy?: string;
+  /** The key families on which idle copies send requests, and this one does not. */
+  readonly notOn?: readonly string[];
   /** It may change data. */
   readonly writes?: true;
 }
@@ -64,6 +66,8 @@ export interface CallProfile {
   readonly repeats: boolean;
   /** The signatures of idle copies. */
   readonly background: readonly string[];
+  /** The key families of those requests. The same command on another key belongs to a call. */
+  readonly idleKeys?: readonly string[];
   /** The longest time between two requests of a call. */
   readonly gap: Millis;
   /** The work goes on after the reply, perhaps in another copy. */

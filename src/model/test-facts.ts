@@ -30,6 +30,7 @@ export interface DataFacts {
   readonly requests: number;
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
   readonly doubt?: string;
+  readonly claimKeptFor?: number;
   readonly withoutLock?: string;
   readonly replayOptions?: readonly string[];
 }

@@ -9,6 +9,8 @@ export interface TrapSpec {
   readonly topics: readonly Topic[];
   /** Only requests of this shape count. */
   readonly shape?: string;
+  /** Requests on these key families do not count. */
+  readonly notOn?: readonly string[];
   /** It springs at the `count`-th such request from now on. */
   readonly count: number;
   /** It lets that request pass, and springs at the next of this shape on the same connection. */
@@ -25,6 +27,10 @@ export interface TrapSpec {
    */
   readonly scope: 'connection' | 'contender' | 'machine';
 }
+
+/** A request's first key without its numbers and ids, such as `worker:*:alive`. Empty if it has no key. */
+export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | undefined }): string =>
+  (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) => (part.length >= 8 && /\d/.test(part) ? '*' : part.replaceAll(/\d+/g, '*')));
 
 /** The request that has sprung a trap, as its line has it. */
 export interface TrappedRequest {

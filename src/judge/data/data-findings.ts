@@ -1,6 +1,7 @@
 /** Makes the finding of a broken invariant: its name, its remedy, and a proof that fits one screen. */
 
-import { hasSucceeded, isWork, signatureOf, subjectOf, useOf, withoutBackground } from '../../history/call-requests.ts';
+import { withoutBackground } from '../../history/background.ts';
+import { hasSucceeded, isWork, signatureOf, subjectOf, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Breach, ProofLine } from '../../model/duty.ts';
@@ -13,7 +14,7 @@ import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { changeLine } from '../duties/proof.ts';
-import { type CallMistake, doneAt, lateWrite, mistakeOfRace } from './mistakes-of-call.ts';
+import { type CallMistake, doneAt, isSurelyData, lateWrite, mistakeOfRace } from './mistakes-of-call.ts';
 
 const REQUESTS_SHOWN = 16;
 const LONGEST_INVARIANT = 100;
@@ -128,7 +129,7 @@ export const raceFinding = (answer: Answer, race: EventOf<'race'>, run: RunState
       `${held.by} lost its lock at ${request}, ${name} made the same call, and ${held.by} went on.`,
       late ? [[late, 'its lock has ended']] : [],
       {
-        ...(late && useOf(late) !== 'unknown' && { title: 'It writes after its lock has ended' }),
+        ...(late && isSurelyData(late, calls) && { title: 'It writes after its lock has ended' }),
         ...((fault === 'restart' || fault === 'failover') && { advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA }),
       },
     );

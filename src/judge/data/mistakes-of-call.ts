@@ -105,6 +105,10 @@ const readBeforeLock: Rule = (own, other) =>
 export const mistakeOfRace = ({ first, rival }: Interleaving): CallMistake | undefined =>
   [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [...rule(first, rival), ...rule(rival, first)])[0];
 
+/** A table in which the rival's write was refused may hold the lock, so a write to it may be the release. */
+export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
+  useOf(write) !== 'unknown' && !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
+
 /** The first write of the held call that took effect after the hold. */
 export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined => {
   const write = dataWrites(first).map((one) => (one.line < held.line ? commitOf(one, first) : one));

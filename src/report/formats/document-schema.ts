@@ -41,6 +41,7 @@ export const testFactsSchema = z.object({
         ),
         doubt: z.exactOptional(z.string().describe('why the last trial without an answer has none')),
         replayOptions: z.exactOptional(names('the options that `run --replay` needs for a find')),
+        claimKeptFor: z.exactOptional(z.number().describe("ms for which no rival took over a killed copy's claim")),
         withoutLock: z.exactOptional(z.string().describe('why no scenario ran')),
       })
       .describe('present with --verify or --verify-sql'),

@@ -2,7 +2,7 @@
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault } from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
-import { plural } from '../../model/phrases.ts';
+import { duration, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -55,6 +55,11 @@ export const dataInWords = (data: DataFacts | undefined, runs: readonly RunResul
   const held = Object.values(data.faults).reduce((sum, facts) => sum + facts.held, 0);
   return [
     `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}${Object.values(data.faults).some(({ isBroken }) => isBroken) ? ', and failed in others' : ''}.`,
+    ...(data.claimKeptFor === undefined
+      ? []
+      : [
+          `No copy took over a killed copy's work within ${duration(data.claimKeptFor)}. If its claim expires later, state that with --ttl.`,
+        ]),
     ...(data.withoutLock === undefined ? [] : [`Only the data was judged, since ${data.withoutLock.replace(/\.$/, '')}.`]),
   ];
 };

@@ -1,6 +1,7 @@
 /** Makes calls, and follows each by its requests. A call is over when it has returned and its work has come to rest. */
 
-import { signatureOf, withoutBackground } from '../../history/call-requests.ts';
+import { withoutBackground } from '../../history/background.ts';
+import { signatureOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { WORK_LIMIT } from '../../model/application.ts';
 import type { CallProfile } from '../../model/data.ts';
@@ -17,7 +18,7 @@ const QUIET: Millis = 250;
 /** Copies that never come to rest are verified as they are. */
 const QUIET_LIMIT: Millis = 5_000;
 
-type Rhythm = Pick<CallProfile, 'background' | 'gap' | 'isAsync'>;
+type Rhythm = Pick<CallProfile, 'background' | 'idleKeys' | 'gap' | 'isAsync'>;
 
 export interface AppCall {
   readonly copy: string;
@@ -62,7 +63,7 @@ export class Calls implements Disposable {
       const sent = bed.requestsOf(this.rhythm.isAsync ? COPIES.filter((one) => one !== ignored) : [copy], first?.at ?? from);
       return withoutBackground(
         sent.filter(({ id }) => id !== caller.restsAt(copy)),
-        this.rhythm.background,
+        this.rhythm,
       );
     };
     return {

@@ -116,8 +116,16 @@ export class DataBed implements AsyncDisposable {
     throw new CrashError(`${copy} ended ${FAILED_STARTS} times at its start; ${tail.summary ?? 'it printed nothing'}`, tail.lines);
   }
 
-  setTrap(copy: string, { node, shape, count, followedBy }: CallRequest, scope: TrapSpec['scope'] = 'connection'): Promise<Trap> {
-    const spec = { contender: copy, nodes: [node], topics: TOPICS, shape, count, ...(followedBy && { followedBy }) };
+  setTrap(copy: string, { node, shape, count, followedBy, notOn }: CallRequest, scope: TrapSpec['scope'] = 'connection'): Promise<Trap> {
+    const spec = {
+      contender: copy,
+      nodes: [node],
+      topics: TOPICS,
+      shape,
+      count,
+      ...(followedBy && { followedBy }),
+      ...(notOn && { notOn }),
+    };
     return this.testbed.tap.setTrap({ ...spec, holds: 'request', scope });
   }
 

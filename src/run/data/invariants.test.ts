@@ -19,6 +19,14 @@ it('takes a verifier that could not run for no answer', () => {
   );
 });
 
+it.each([
+  ["NameError: name 'totl' is not defined", 'error'],
+  ['psql: error: connection to server failed: Connection refused', 'error'],
+  ['AssertionError: 2 orders for 1 unit', 'broken'],
+])('takes exit code 1 with "%s" for %s', (output, result) => {
+  expect(readExit({ end: 1, output }).result).toBe(result);
+});
+
 it("keeps a verifier's last lines", () => {
   expect(readExit({ end: 1, output: 'a\nb\r\nc\n\nd\n' }).output).toBe('exit code 1: b | c | d');
 });

@@ -14,6 +14,10 @@ const [LINES_KEPT, LONGEST_OUTPUT] = [3, 400];
 /** From here on, the shell reports that it could not start the program, or that a signal ended it. */
 const FIRST_CODE_OF_SHELL = 126;
 
+/** No state of the data causes these errors: the verifier has a typo, lacks a package, or cannot reach its server. */
+const OWN_ERROR =
+  /\b(?:(?:Name|Reference|ModuleNotFound|Import|Load)Error|ERR_MODULE_NOT_FOUND|ECONNREFUSED|[Cc]onnection refused|too many clients)\b/;
+
 type Reading = Pick<VerifyLine, 'result' | 'output'>;
 export type InvariantAnswer = Pick<VerifyLine, 'invariant'> & Reading;
 
@@ -34,7 +38,7 @@ export const readExit = ({ end, output }: ShellResult): Reading => {
     .split(/\s*\n\s*/)
     .slice(-LINES_KEPT)
     .join(' | ');
-  const result = end === 0 ? 'holds' : typeof end === 'number' && end < FIRST_CODE_OF_SHELL ? 'broken' : 'error';
+  const result = end === 0 ? 'holds' : typeof end === 'number' && end < FIRST_CODE_OF_SHELL && !OWN_ERROR.test(output) ? 'broken' : 'error';
   return { result, output: `${typeof end === 'number' ? 'exit code ' : ''}${end}${lastLines && `: ${lastLines}`}` };
 };
 

@@ -37,9 +37,13 @@ const LATER_FAULTS = DATA_FAULT_NAMES.filter((fault) => fault !== 'race');
 const CONFIRMATIONS = 2;
 /** The longest wait for a dead holder's lock, unless a server shows its lease or `--ttl` states it. */
 const TAKEOVER_LIMIT: Millis = 35_000;
-/** A rival that finds the work done may be facing a claim that expires. */
-const CLAIM_LIMIT: Millis = 8_000;
 const RIVAL_DELAY: Millis = 1_500;
+
+/** A request at which the rival of a race was kept out. */
+interface GuardedRequest {
+  readonly at: CallRequest;
+  readonly foundDone: true | undefined;
+}
 
 export interface DataSweepOptions extends Pick<SweepOptions, 'admit' | 'signal' | 'seed' | 'shard' | 'doing' | 'onInternalError'> {
   readonly runner: StoryRunner;
@@ -66,6 +70,7 @@ export class DataSweep {
   /** One find is confirmed at a time, since the next is often the same. */
   readonly #confirming = new Slots(1);
   #doubt: string | undefined;
+  #claimKeptFor: Millis | undefined;
   #runs = 0;
 
   constructor(options: DataSweepOptions) {
@@ -85,7 +90,12 @@ export class DataSweep {
       };
     };
     const faults = Object.fromEntries(DATA_FAULT_NAMES.map((fault) => [fault, factsOf(fault)]));
-    return { requests: this.#options.calls.requests.length, faults, ...(this.#doubt !== undefined && { doubt: this.#doubt }) };
+    return {
+      requests: this.#options.calls.requests.length,
+      faults,
+      ...(this.#doubt !== undefined && { doubt: this.#doubt }),
+      ...(this.#claimKeptFor !== undefined && { claimKeptFor: this.#claimKeptFor }),
+    };
   }
 
   /** A race needs no fault, so most other trials wait until it is fixed or ignored. */
@@ -126,8 +136,13 @@ export class DataSweep {
       },
     );
     const guarded = sound.filter(({ barrier }) => barrier !== undefined);
-    const terrain = { lock: this.#lock, calls, barriers: guarded.flatMap(({ barrier }) => barrier ?? []) };
-    const lease = await this.#measureLease(guarded.find(({ foundDone }) => !foundDone) ?? guarded[0], terrain);
+    const terrain = {
+      lock: this.#lock,
+      fewestServers: topologyOfCases([], this.#options.runner.subject.lock),
+      calls,
+      barriers: guarded.flatMap(({ barrier }) => barrier ?? []),
+    };
+    const lease = await this.#leaseAt(guarded, terrain);
     signal.throwIfAborted();
     const plan = (fault: DataFault): readonly DataCase[] | string => {
       const spec = faultFor(fault, terrain);
@@ -164,18 +179,31 @@ export class DataSweep {
 
   readonly #isMine = ({ name }: PlannedTrial): boolean => isInShard(name, this.#options.shard);
 
-  /** 0 if the lock ends with its holder, or there is none. Undefined if it did not end. */
-  async #measureLease(place: { at: CallRequest; foundDone: true | undefined } | undefined, terrain: Terrain): Promise<Millis | undefined> {
-    const { calls, doing } = this.#options;
-    const stated = 2 * (this.#lock.traits.askedTtl ?? 0);
-    if (!place) return Math.min(calls.lease ?? 0, WORK_LIMIT);
-    if (calls.lease !== undefined) return this.isLeaseTooLong ? undefined : calls.lease;
-    doing("timing the takeover of a dead holder's lock");
-    const patience = Math.max(place.foundDone ? CLAIM_LIMIT : TAKEOVER_LIMIT, stated);
-    const cases = casesAt('kill', [place.at], calls, { spec: faultFor('kill', terrain) as FaultSpec, patience });
+  /** How long a dead holder keeps a rival out: 0 if nothing outlives it, and undefined if its lock did not end. */
+  async #leaseAt(guarded: readonly GuardedRequest[], terrain: Terrain): Promise<Millis | undefined> {
+    const shown = this.#options.calls.lease;
+    if (guarded.length === 0) return Math.min(shown ?? 0, WORK_LIMIT);
+    if (this.isLeaseTooLong) return undefined;
+    const patience = Math.max(TAKEOVER_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0));
+    const locked = guarded.find(({ foundDone }) => !foundDone);
+    // A rival that finds the work done before its last write is facing a claim, which may expire or stay for good.
+    const claimed = guarded.find(({ foundDone, at }) => foundDone && at.writes);
+    const [ofLock, ofClaim] = await Promise.all([
+      shown ?? this.#timeTakeover(locked, patience, terrain),
+      this.#timeTakeover(claimed, patience, terrain),
+    ]);
+    if (ofClaim === undefined) this.#claimKeptFor = patience;
+    return ofLock === undefined ? undefined : Math.max(ofLock, ofClaim ?? 0);
+  }
+
+  /** Kills the holder there. Undefined if no rival has entered. */
+  async #timeTakeover(place: GuardedRequest | undefined, patience: Millis, terrain: Terrain): Promise<Millis | undefined> {
+    if (!place) return 0;
+    this.#options.doing("timing the takeover of a dead copy's work");
+    const cases = casesAt('kill', [place.at], terrain.calls, { spec: faultFor('kill', terrain) as FaultSpec, patience });
     const [{ race } = {}] = (await this.#run(cases))?.outcomes ?? [];
     if (race && race.barrier === undefined) return 0;
-    return race?.enteredAfter === undefined ? place.foundDone && 0 : race.enteredAfter + RIVAL_DELAY / 2;
+    return race?.enteredAfter === undefined ? undefined : race.enteredAfter + RIVAL_DELAY / 2;
   }
 
   async #tryAll(cases: readonly DataCase[]): Promise<void> {

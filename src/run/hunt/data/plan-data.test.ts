@@ -9,12 +9,20 @@ const calls = { requests: [READ, WRITE, { ...WRITE, followedBy: 'COMMIT' }], res
 
 it.each([
   ['single', 'postgresql', 'redis-1', { kind: 'kill', nodes: 'all' }],
+  ['sentinel', 'postgresql', 'redis-1', { kind: 'kill', nodes: 'all' }],
   ['single', 'postgresql', 'data', "its only lock is in the data's own server"],
   ['single', undefined, 'redis-1', "the data's own server would lose writes"],
   ['other', undefined, 'cache', { kind: 'kill', nodes: 'cache' }],
   ['other', undefined, 'db', "the data's own server would lose writes"],
 ])('restarts no server for its data: on %s, with the data in %s and the lock in %s', (on, data, barrier, fault) => {
-  expect(faultFor('restart', { lock: { on, source: { data } } as CustomLock, calls, barriers: [barrier] })).toEqual(fault);
+  expect(
+    faultFor('restart', {
+      lock: { on, source: { data } } as CustomLock,
+      fewestServers: on === 'other' ? on : 'single',
+      calls,
+      barriers: [barrier],
+    }),
+  ).toEqual(fault);
 });
 
 it('tries writes first', () => {

@@ -62,13 +62,18 @@ export const storyOfCases = (cases: readonly PlannedTrial[], { traits }: CustomL
 /** What the races have shown. */
 export interface Terrain {
   readonly lock: CustomLock;
+  /** Where every trial but a failover runs. */
+  readonly fewestServers: TopologyKind;
   readonly calls: CallProfile;
   /** The servers at which a rival was kept out. */
   readonly barriers: readonly string[];
 }
 
 /** The fault of the catalogue, if the trial has one. A text is the reason why the fault cannot be tried. */
-export const faultFor = (fault: DataFault, { lock: { on, source }, calls, barriers }: Terrain): FaultSpec | string | undefined => {
+export const faultFor = (
+  fault: DataFault,
+  { lock: { on, source }, fewestServers, calls, barriers }: Terrain,
+): FaultSpec | string | undefined => {
   if (fault === 'pause' || fault === 'kill') return { kind: fault === 'pause' ? 'stop-contender' : 'kill-contender', contender: VICTIM };
   if (!isServerFault(fault)) return undefined;
   const [lockServer] = barriers.filter((node) => node !== DATA_NODE);
@@ -83,7 +88,7 @@ export const faultFor = (fault: DataFault, { lock: { on, source }, calls, barrie
   const isDurable = on.startsWith('postgresql') || lockServer === 'mysql';
   if (!hasDataElsewhere && (fault === 'failover' || !isDurable)) return "the data's own server would lose writes";
   if (fault === 'failover') return { kind: 'kill', nodes: 'primary' };
-  return can(on, 'redis') && can(on, 'succession')
+  return can(fewestServers, 'redis') && can(fewestServers, 'succession')
     ? 'a restart of the primary is a failover'
     : { kind: 'kill', nodes: on === 'other' ? lockServer : 'all' };
 };

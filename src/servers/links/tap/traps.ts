@@ -1,6 +1,6 @@
 /** The traps of one run, as the tap's thread keeps them. */
 import type { Millis } from '../../../model/time.ts';
-import type { ServerError, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
+import { keyFamilyOf, type ServerError, type TrappedRequest, type TrapSpec } from '../../../model/trap.ts';
 import type { Piece } from './lane.ts';
 import type { Reply, Request } from './protocol.ts';
 import { bounded, boundedKeys } from './tap-log.ts';
@@ -34,9 +34,10 @@ const covers = ({ contender, nodes }: TrapSpec, { by, node }: Pick<TappedConnect
   by === contender && (nodes?.includes(node) ?? true);
 
 /** Counts a request. @returns whether the trap springs at it */
-const isAwaited = (trap: SetTrap, connection: TappedConnection, shape: string): boolean => {
-  const { spec, followed } = trap;
+const isAwaited = (trap: SetTrap, connection: TappedConnection, request: Request): boolean => {
+  const [{ spec, followed }, shape] = [trap, bounded(request.shape)];
   if (followed) return followed === connection && shape === spec.followedBy;
+  if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(request.keys) }))) return false;
   if ((spec.shape !== undefined && spec.shape !== shape) || ++trap.seen < spec.count) return false;
   if (spec.followedBy !== undefined) trap.followed = connection;
   return !trap.followed;
@@ -58,7 +59,7 @@ export class Traps implements ConnectionTraps {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) continue;
-      if (!isAwaited(trap, connection, bounded(request.shape))) continue;
+      if (!isAwaited(trap, connection, request)) continue;
       const holdsReply = spec.holds === 'reply';
       const errors = holdsReply ? [] : connection.errorsFor(request);
       const trapped = { id: request.id, node: connection.name.node, text: bounded(request.text), keys: boundedKeys(request.keys), errors };
