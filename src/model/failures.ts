@@ -506,6 +506,8 @@ export const checkOf = (name: string): CheckName => name.split(':')[0] as CheckN
 
 interface PrecautionRow {
   readonly title: string;
+  /** The advice as a clause. */
+  readonly inShort: string;
   /** `timer`: what ends the lock of a silent holder. Undefined if only its connection does. */
   readonly advice: (timer: 'lease' | 'session' | undefined) => string;
 }
@@ -514,14 +516,17 @@ interface PrecautionRow {
 export const PRECAUTIONS = {
   'no-renewal': {
     title: 'It does not renew its lease, so longer work loses the lock',
+    inShort: 'renew the lease',
     advice: () => 'Renew the lease until the work is done, or use a lease that outlasts the work.',
   },
   'no-validity-check': {
     title: 'It does not check the time that is left, so a late grant lets it enter without a lease',
+    inShort: 'refuse a grant that comes late',
     advice: () => 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.',
   },
   'no-lost-signal': {
-    title: 'It does not stop a holder in time that is cut off or has lost the lock',
+    title: 'A holder works on after it is cut off or has lost the lock',
+    inShort: 'stop work before its lock ends',
     advice: (timer) =>
       timer
         ? `Count the ${timer} from when the last confirmed renewal was sent, and stop the work before it can end.`
@@ -529,10 +534,12 @@ export const PRECAUTIONS = {
   },
   'no-release-on-failure': {
     title: 'It does not release its lock after failed work, so the others wait out the lease',
+    inShort: 'release the lock after failed work',
     advice: () => 'Release the lock on every path, as in a `finally`.',
   },
   'no-server-clock': {
     title: "It ends leases by the clients' clocks, so it fails when they disagree",
+    inShort: "time leases by the server's clock",
     advice: () =>
       "Let the server's clock decide: send a duration, or compute and compare the times there. Otherwise keep all clocks in step.",
   },

@@ -16,3 +16,6 @@ export const plural = (count: number, one: string, many = `${one}s`): string => 
 /** `a`, `a and b`, `a, b and c`. */
 export const list = (words: readonly string[]): string =>
   words.length < 2 ? (words[0] ?? '') : `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`;
+
+/** A key that is a number would read as a count. */
+export const keyInProse = (key: string): string => (/^\d/.test(key) ? `the key ${key}` : key);

@@ -35,6 +35,9 @@ export interface DataFacts {
   readonly replayOptions?: readonly string[];
 }
 
+/** Stands in `unfinished` if the test ended before it had chosen its scenarios. */
+export const ALL_SCENARIOS = 'the scenarios';
+
 export const hasEndedEarly = (facts: TestFacts | undefined): boolean => facts?.isOutOfTime === true || facts?.endedBy !== undefined;
 
 /** A find of the sweep is a run whose scenario has this prefix, and then the name of its trial. */

@@ -12,6 +12,7 @@ import type { Reported } from './report.ts';
 import { result } from './result.fixture.ts';
 import { headlineInWords } from './scorecard/headline.ts';
 import { scorecardOf } from './scorecard/scorecard.ts';
+import { renderConclusion } from './terminal/conclusion.ts';
 
 const lock = 'python worker.py';
 const run = (scenario: string, more: Partial<RunResult>) =>
@@ -69,9 +70,31 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
 });
 
 it('states in a green headline what the lock does not promise', () => {
-  expect(headlineInWords(scorecardOf(made(CORRECT)).headline)).toMatch(
-    /^Nothing to fix\. Missing precautions: long-work\. Limits: holder-paused\. Does not apply: failover\. Not tested: holder-cut-off, /,
-  );
+  expect(headlineInWords(scorecardOf(made(CORRECT)).headline)).toMatch(/^No bugs found\. Work can run twice in 2 of 3 tested situations$/);
+});
+
+describe('the printed answer', () => {
+  const printed = (reported: Reported, verbose = false) => renderConclusion(reported, { verbose }, { ...reported.display, width: 80 });
+
+  it('leaves room on the screen for the preflight, and names scenarios only on demand', () => {
+    const reported = made([...CORRECT, { ...passed('baseline'), witness: 'work' }], { sweep: { ...sweep, leftOut: 2 } });
+    expect(printed(reported).trimEnd().split('\n').length).toBeLessThanOrEqual(21);
+    expect(printed(reported)).toMatch(/paused +limit: work can run twice at once\n.*fail over +not tested.*Not tested: your data/s);
+    expect([false, true].map((verbose) => /pause-holder|baseline/.test(printed(reported, verbose)))).toEqual([false, true]);
+  });
+
+  it('begins with a bug, and tells it once', () => {
+    const text = printed(made([...CORRECT, BUG, { ...BUG, scenario: 'late-release' }]));
+    expect(text.match(/It admits a second holder|what if|sweep/g)).toEqual(['It admits a second holder', 'what if']);
+  });
+
+  it.each([[[]], [[UNPROVED]]])('does not deny an ignored bug (%#)', (more) => {
+    expect(printed(made([BUG, ...more], { ignored: ['mutual-exclusion:split-brain'] }))).toMatch(/except\s+the\s+ignored\s+mutual/);
+  });
+
+  it('calls a limit a limit in every row', () => {
+    expect(printed(made(CORRECT), true) + renderMarkdown(made(CORRECT))).not.toContain('NOT SAFE');
+  });
 });
 
 it('pins what the lock survives, unless that is by chance or pinned already', () => {
@@ -115,12 +138,12 @@ describe('the parts of a test', () => {
 
 it('says how many requests the sweep has left out', () => {
   const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
-  expect(test?.sweep).toBe('The sweep tried all 60 faults at 4 of 7 requests of the lock. `hunt` tries more.');
+  expect(test?.sweep).toBe('The test injected 60 faults at 4 requests of the lock. It left out 3 more requests: use `hunt`.');
 });
 
 it('says what an early end has left untested', () => {
   const { test, scope } = scorecardOf(made([BUG], { endedBy: 'baseline', unfinished: ['latency'] }));
-  expect([test?.exitCode, scope.questions[0]]).toEqual([1, expect.stringMatching(/ended early. Not tested: latency.$/)]);
+  expect([test?.exitCode, scope.questions[0]]).toEqual([1, expect.stringMatching(/ended early. Not tested: 1 scenario.$/)]);
 });
 
 it.each([
@@ -145,6 +168,11 @@ describe('with an invariant', () => {
     const { test, answers, groups } = cardOf({ trials: 5, held: 5 });
     expect([test?.exitCode, answers.find(({ question }) => question === 'the holder is paused')?.label]).toEqual([0, 'the data survives']);
     expect(groups.flatMap(({ advice }) => advice ?? [])).toEqual([]);
+  });
+
+  it('gives the same answer in JSON', () => {
+    const json = renderJson(made([paused], { data: { requests: 6, faults: { pause: { trials: 5, held: 5 } } } }));
+    expect(JSON.parse(json).questions).toContainEqual(expect.objectContaining({ id: 'holder-paused', outcome: 'survives' }));
   });
 
   it('has no answer while a trial has none', () => {

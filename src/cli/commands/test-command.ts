@@ -10,7 +10,7 @@ import { testAll } from '../test/test-all.ts';
 import { type TestFlags, testOptions } from '../test-options.ts';
 
 const DESCRIPTION = `Ask every question of your lock, and try each fault at each of its requests.
-Exit code 0: nothing to fix. 1 or 2: something to fix. 3: no full answer.
+Exit code 0: no bugs found. 1 or 2: something to fix. 3: no full answer.
 
   redlock-chaos test --on sentinel -- python worker.py`;
 
@@ -30,7 +30,7 @@ const SHOWN: Readonly<Record<string, string>> = {
 
 const MORE = `
 \`run --help\` explains the others, such as --permits, --read-write, --leader,
---once-per, --ttl, --stack, --skip and --shard.`;
+--once-per, --ttl, --stack, --skip, --shard and --verbose.`;
 
 /** They choose or repeat single runs, or decide what passes. `test` passes over them in the configuration. */
 const ONLY_OF_RUN = [

@@ -1,9 +1,11 @@
-/** The output of `run`: a report after each run, a summary or scorecard at the end, and the requested reports. */
+/** The output of `run`: the reports that are worth reading, a summary or scorecard at the end, and the requested reports. */
+
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
 import { failsOccasionally, type Reference } from '../../model/expectation.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { teachingRuns } from '../../report/outcome/teaching-runs.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { Runs } from '../../report/report.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
@@ -40,15 +42,18 @@ interface OutputOptions {
 const liveReport = (
   { verbose, folders, updateBaseline, scenario = [] }: RunFlags,
   { trials, isCustomLock, aside }: OutputOptions,
-): Pick<RunOutput, 'ran'> & { finish(made: CommandRuns): void } => {
+): Pick<RunOutput, 'ran'> & { finish(made: CommandRuns): Promise<void> } => {
   const occasional = new Set<string>();
+  const printed = new Set<string>();
   const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
-    if (trials > 1) return testStatusOf(result) !== 'passed';
-    const endsWithScorecard = isCustomLock && !isOnlyCell;
-    return !endsWithScorecard;
+    const isUnexpected = testStatusOf(result) !== 'passed';
+    if (trials > 1) return isUnexpected;
+    // The scorecard explains the runs of a custom lock.
+    return isOnlyCell || (!isCustomLock && (isUnexpected || verbose === true));
   };
   const printReport = async (result: RunResult): Promise<void> => {
     const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), { verbose });
+    printed.add(result.folder);
     aside(() => print(`${report}\n`));
   };
   return {
@@ -56,10 +61,14 @@ const liveReport = (
       if (failsOccasionally(reference?.expectation)) occasional.add(result.scenario);
       if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
-    finish(made) {
+    async finish(made) {
+      const unprinted = (runs: readonly RunResult[]) =>
+        isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printed.has(folder));
+      for (const result of unprinted(teachingRuns(made.runs))) await printReport(result);
       const isPartial = made.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
       const options = { verbose, keepsOnlyFailed: folders === 'failed', hasAccepted: updateBaseline, isPartial, occasional };
       print(renderConclusion(made, options, terminalOptions()));
+      if (unprinted(made.runs).length > 0 && folders !== 'failed') print(' All reports: npx redlock-chaos report --verbose\n');
     },
   };
 };
@@ -79,7 +88,7 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
       await live?.ran(result, how);
     },
     async finish(made) {
-      live?.finish(made);
+      await live?.finish(made);
       await writeJobSummary(made);
       const failures = await writeReports(deferredReports, made, flags);
       if (flags.open && process.env[WATCHED_ROUND] === undefined) await openPage(requests, say);

@@ -17,7 +17,7 @@ export const terminalOptions = (): TerminalOptions => {
   };
 };
 
-export const VERBOSE = 'show also the checks that had nothing to judge, and the timeline of the whole run';
+export const VERBOSE = 'show every run, skip and check, and whole timelines';
 
 interface ReportOptions {
   /** What the file is called, where it is not in the run's folder. */

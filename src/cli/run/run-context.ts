@@ -6,7 +6,7 @@ import type { Shard } from '../../model/shard.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
-import { Progress } from '../../report/terminal/progress.ts';
+import { Progress, type ProgressOptions } from '../../report/terminal/progress.ts';
 import { TestbedPool } from '../../run/testbed/testbed-pool.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
@@ -16,7 +16,7 @@ export class CommandContext implements AsyncDisposable {
   readonly flags: RunFlags;
   /** Counts from the start of the command. */
   readonly clock = clockFrom(newOrigin());
-  readonly progress = new Progress(this.clock);
+  readonly progress: Progress;
   readonly say = (line: string): void => this.progress.say(line);
   readonly #interrupt = listenForInterrupt(this.say, { catchesErrors: true });
   /** Aborts when the command must end. */
@@ -24,7 +24,8 @@ export class CommandContext implements AsyncDisposable {
   readonly record: RunRecord;
   readonly pool = new TestbedPool(availableParallelism());
 
-  constructor(flags: RunFlags) {
+  constructor(flags: RunFlags, display: ProgressOptions = {}) {
+    this.progress = new Progress(this.clock, display);
     this.flags = flags;
     this.record = new RunRecord(flags.lastFailed !== undefined);
   }

@@ -30,13 +30,13 @@ interface TestSettings {
 
 /** The total shrinks with each fault that fits no request, so the line counts down. */
 const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
-  begun < trials ? `${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left` : 'waiting for its last faults';
+  begun < trials ? `up to ${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left` : 'waiting for its last faults';
 
 /** @throws the first error, once both parts have cleaned up */
 export const makeTestRuns = async (
   { cells, compose, deployment }: PreparedRuns,
   { lock, jobs, retries, record, ...settings }: TestSettings,
-  { flags, clock, progress, say, pool, onInternalError }: CommandContext,
+  { flags, clock, progress, pool, onInternalError }: CommandContext,
 ): Promise<void> => {
   const scheduler = new Scheduler(jobs);
   const failure = new AbortController();
@@ -49,7 +49,7 @@ export const makeTestRuns = async (
     if (reason !== undefined) return record.skipSweep(reason);
     const profile = { ...huntProfileOf(lock, flags.ttl), lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null };
     using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
-    using line = progress.ofRun('sweep');
+    using line = progress.ofRun('single requests');
     await new Sweep({
       runner,
       profile,
@@ -82,7 +82,7 @@ export const makeTestRuns = async (
     retries,
     namesLock: false,
     batch,
-    say,
+    say: (line) => progress.detail(line),
     isNeeded: () => !signal.aborted,
     hasTime: () => !signal.aborted,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),

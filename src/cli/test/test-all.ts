@@ -34,7 +34,7 @@ export const testAll = async (
     throw new UsageError('test: name one lock of your own', {
       hint: 'Such as --on single -- python worker.py, or --lock ./lock.mjs. `run` has the built-in locks, and compares modules.',
     });
-  await using context = new CommandContext(flags);
+  await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, say, signal } = context;
   const output = await options.outputOf(flags, { trials: 1, isCustomLock: true, aside: (write) => progress.aside(write) });
   using deadline = withDeadline(timeLimit, signal);

@@ -5,12 +5,11 @@ import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
-import { DATA_PREFIX, type DataFacts, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { ALL_SCENARIOS, DATA_PREFIX, type DataFacts, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { LABELS } from '../../report/scorecard/answers.ts';
 import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
-import { scoredRun, statusInTest } from '../../report/scorecard/scored-run.ts';
+import { labelInTest, scoredRun, statusInTest } from '../../report/scorecard/scored-run.ts';
 import type { RunOutcome } from '../../report/terminal/batch-progress.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
@@ -55,7 +54,7 @@ export class TestRecord {
 
   readonly outcomeOf = (result: RunResult): RunOutcome => {
     const run = scoredRun(result, 0);
-    return { status: statusInTest(run, this.rules), words: run.failureClass ? LABELS[run.failureClass] : run.word.toLowerCase() };
+    return { status: statusInTest(run, this.rules), words: labelInTest(run) };
   };
 
   /** `isStopping`: the command is ending. */
@@ -149,7 +148,7 @@ export class TestRecord {
     const test = {
       ...this.rules,
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
-      unfinished: namesOf((cell) => !counts(this.#finished.get(cell))) ?? ['the scenarios'],
+      unfinished: namesOf((cell) => !counts(this.#finished.get(cell))) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.#data && { data: this.#data }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
@@ -163,6 +162,7 @@ export class TestRecord {
     for (const { name, title, breach } of bugsOf(result)) {
       if (this.bugs.has(name) || (this.#endingRun && !breach)) continue;
       this.bugs.add(name);
+      if (this.rules.ignored.includes(name)) continue;
       say(`Bug after ${duration(millis(clock.now()))}: ${title} (${name}).`);
       say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);
     }

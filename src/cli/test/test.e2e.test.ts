@@ -41,7 +41,7 @@ it('passes a correct lock without a baseline, and reports the same later', async
   const { code, stderr, test, answer } = await answerOf(command);
   expect(code, `${stderr}${answer?.notes}`).toBe(0);
   expect(test?.sweep.tried).toBeGreaterThan(0);
-  expect(spawnSync(process.execPath, [BIN, 'report'], { cwd: command.folder, encoding: 'utf8' }).stdout).toContain('Nothing to fix');
+  expect(spawnSync(process.execPath, [BIN, 'report'], { cwd: command.folder, encoding: 'utf8' }).stdout).toContain('No bugs found');
 });
 
 it('announces a bug at once, and still reports it after Ctrl-C', async () => {
@@ -55,5 +55,5 @@ it('announces a bug at once, and still reports it after Ctrl-C', async () => {
 it('says what is left when the time runs out', async () => {
   using command = start(CORRECT, 'for: 5s');
   const { code, answer } = await answerOf(command);
-  expect([code, answer?.notes[0]]).toEqual([3, expect.stringMatching(/^The time ran out before .*the sweep/)]);
+  expect([code, answer?.notes[0]]).toEqual([3, expect.stringMatching(/^The time ran out\. Still to do: .*at single requests/)]);
 });

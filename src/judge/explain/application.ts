@@ -1,7 +1,7 @@
 /** Explains a run of an application by its work alone. */
 
 import { processOf } from '../../model/life.ts';
-import { duration, list, plural, span } from '../../model/phrases.ts';
+import { duration, keyInProse, list, plural, span } from '../../model/phrases.ts';
 import { millis } from '../../model/time.ts';
 import type { CheckResult } from '../../model/verdict.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
@@ -18,7 +18,7 @@ export const describeApplicationOverlap = ({ inside, entering }: Overlap, narrat
   return [
     begin.application?.leads
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
-      : `${first} began ${inside.key} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${later} later. ${evidence}.`,
+      : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${later} later. ${evidence}.`,
     faultsBefore(entering.enterAt, narrator),
     ...(lock.session === undefined ? [] : [`In the preflight, its lock ended after about ${duration(millis(lock.session))}.`]),
   ];
@@ -27,7 +27,7 @@ export const describeApplicationOverlap = ({ inside, entering }: Overlap, narrat
 /** `values`: those of the check `coverage`. */
 export const describeApplicationPass = (values: CheckResult['values'], { facts }: Narrator): string[] => {
   const { holder, end, grants, stayMillis, takeoverMillis } = values;
-  const key = facts.run.begin.application?.leads ? 'the leadership' : values['key'];
+  const key = facts.run.begin.application?.leads ? 'the leadership' : keyInProse(String(values['key']));
   const hold = facts.run.holds.all.find(({ enterLine }) => enterLine === values['line']);
   const during = facts.faults.filter(({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt);
   const faults = during.map(({ words }) => `"${words}"`);

@@ -1,6 +1,7 @@
 /** Explains an overlap of self-driven programs by earlier faults, since they do not report how they got the lock. */
 
 import { processOf } from '../../model/life.ts';
+import { keyInProse } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';
 import type { Narrator } from './narrator.ts';
@@ -34,8 +35,8 @@ export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string
       : narrator.at(holderFault.injectAt);
     return [
       `${processOf(earlier)} was held up ${until} (${holderFault.words}).`,
-      `${later} took over ${key} ${narrator.at(from)}, and ${earlier} went on.`,
+      `${later} took over ${keyInProse(key)} ${narrator.at(from)}, and ${earlier} went on.`,
     ];
   }
-  return [`${later} took over ${key} ${narrator.at(from)}, while ${earlier} was at work on it.`, faultsBefore(from, narrator)];
+  return [`${later} took over ${keyInProse(key)} ${narrator.at(from)}, while ${earlier} was at work on it.`, faultsBefore(from, narrator)];
 };

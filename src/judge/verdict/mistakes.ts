@@ -4,7 +4,16 @@
  */
 import type { Breach } from '../../model/duty.ts';
 import type { Expectation } from '../../model/expectation.ts';
-import { BREACHES, CHECK_NAMES, CHECKS, checkOf, isSafetyCheck, PRECAUTIONS, violationNamed } from '../../model/failures.ts';
+import {
+  BREACHES,
+  CHECK_NAMES,
+  CHECKS,
+  type CheckName,
+  checkOf,
+  isSafetyCheck,
+  PRECAUTIONS,
+  violationNamed,
+} from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, hasHolders, isDiagnosed, reconnectionIn } from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
@@ -126,11 +135,16 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
   return [{ kind: causeUnknown ? 'cause-unknown' : 'bug', name, title, ...remedy, ...(found && { text: found.text }) }];
 };
 
-/** The worst harm of a run, in a few words that name no cause. The lock's own mistakes come first, since a run may also have hit a limit. */
-export const harmInWords = ({ checks, mistakes = [], verdict }: RunResult): string => {
+/** The failed check with the worst harm. The lock's own mistakes come first, since a run may also have hit a limit. */
+export const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefined => {
+  const rankOf = (name: CheckName): number => CHECKS[name].harm?.rank ?? 0;
   const worstOf = (names: readonly string[]) =>
-    CHECK_NAMES.flatMap((name) => (names.includes(name) && CHECKS[name].harm) || []).toSorted((one, other) => one.rank - other.rank)[0];
-  const failed = checks.filter((check) => check.verdict === 'fail').map(({ name }) => name);
-  const harm = worstOf(mistakes.map(checkOf)) ?? worstOf(failed);
-  return harm?.text ?? (verdict === 'violated' ? 'a safety check fails' : CHECKS.liveness.harm.text);
+    CHECK_NAMES.filter((name) => names.includes(name) && CHECKS[name].harm).toSorted((one, other) => rankOf(one) - rankOf(other))[0];
+  return worstOf(mistakes.map(checkOf)) ?? worstOf(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name));
+};
+
+/** The worst harm of a run, in a few words that name no cause. */
+export const harmInWords = (result: RunResult): string => {
+  const check = worstCheckOf(result);
+  return (check && CHECKS[check].harm?.text) ?? (result.verdict === 'violated' ? 'a safety check fails' : CHECKS.liveness.harm.text);
 };

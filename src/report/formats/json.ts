@@ -12,7 +12,7 @@ import { scenariosOf } from '../scorecard/entries.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
-import { scoredRun } from '../scorecard/scored-run.ts';
+import { scoredRunsOf } from '../scorecard/scored-run.ts';
 
 /** The version of the schema. It grows when a field is removed or changes its meaning, not when one is added. */
 export const DOCUMENT_VERSION = 1;
@@ -60,12 +60,13 @@ export interface QuestionEntry {
 }
 
 const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] =>
-  [...grouped(runs.map(scoredRun), ({ result }) => result.lock)].flatMap(([lock, own]) => {
+  [...grouped(scoredRunsOf({ runs, ...(test && { test }) }), ({ result }) => result.lock)].flatMap(([lock, own]) => {
     if (!isCustomLock({ lock })) return [];
     const { answers } = answersOf({
       runs: own,
       skipped: skipped.filter((run) => run.lock === lock),
       isIncomplete: failure !== undefined || hasEndedEarly(test),
+      data: test?.data,
     });
     return answers.map((answer) => ({
       lock,

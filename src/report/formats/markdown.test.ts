@@ -87,7 +87,7 @@ it('folds what happens to every lock of its kind below what is wrong with this o
     result({ ...failed, scenario: 'late-release', mistakes: ['release'], advice: 'Expire <b>@orders, or `<x>`.' }),
   ];
   const [own = '', common = ''] = renderMarkdown(reported({ runs, skipped: [] })).split('<details>');
-  expect(own).toMatch(/### Bugs in your lock[\s\S]*To change:\*\* Expire &#60;b&#62;&#64;orders, or `<x>`[\s\S]*late-release/);
+  expect(own).toMatch(/### Bugs in your lock[\s\S]*To fix:\*\* Expire &#60;b&#62;&#64;orders, or `<x>`[\s\S]*late-release/);
   expect(own).not.toContain('| `failover` |');
   expect(own).toContain('| 🟡 | the servers fail over | **limit**: holders overlap in `failover` |');
   expect(common).toMatch(/^<summary>Limits of every lock on Sentinel: 1 run<\/summary>\n\n[\s\S]*`failover`[\s\S]*<\/details>/);

@@ -1,5 +1,7 @@
 /** The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with the story of each run, the questions, and the other groups folded. */
+
 import { duration, plural } from '../../model/phrases.ts';
+import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
 import { shortTitleOf, storyOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
@@ -71,7 +73,7 @@ const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
   const rowOf = (run: ScoredRun): string[] => {
     const { result } = run;
     const which = result.trial === undefined ? '' : ` (${result.trial})`;
-    const verdict = `${run.word}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
+    const verdict = `${run.label}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
     const what = result.scenario === '' ? ['logs', ''] : [code(result.scenario), `${code(result.lock)}${which}`];
     const cells = isOwn ? [`${code(result.scenario)}${which}`, verdict] : [...what, verdict, code(expectedInWords(result))];
     return [signOf(run), ...cells, duration(durationOf(result))];
@@ -98,10 +100,10 @@ const answerRow = ({ colour, question, label, parts }: Answer): string[] => {
 const prose = (text: string): string =>
   escapeText(text).replace(/`[^`]+`|[\\`*_<>[\]&@~]/g, (found) => (found.length > 1 ? found : `&#${found.charCodeAt(0)};`));
 
-const mistakeBlocks = ({ title, breach, advice, shownBy }: SharedMistake): string[] => [
+const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => [
   `#### ${prose(title)}`,
   ...(breach ? [`In ${scenariosOf(shownBy).slice(0, STORIES).map(code).join(', ')}:`, block(proofInWords(breach))] : []),
-  ...advice.map((text) => `**To change:** ${prose(text)}`),
+  ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),
 ];
 
 export const renderMarkdown = (reported: Reported): string => {
@@ -130,10 +132,19 @@ export const renderMarkdown = (reported: Reported): string => {
     `## ${headlineSign(card)} redlock-chaos: ${headlineInWords(headline, code)}`,
     ...(failure === undefined ? [] : [block([`Not all runs could be made: ${failure}`])]),
     ...(lock?.isCustom ? [`Your lock: ${code(lock.shortName)} on ${prose(servers)}.`] : []),
+    ...(card.test?.remedies ?? []).map(prose),
     ...scope.witness,
     ...scope.questions.map(prose),
     ...groups.filter(({ needsAction }) => needsAction).flatMap(groupBlocks),
-    ...(card.table.length > 0 ? ['### Questions', ...table(['what if', 'answer'], card.table.map(answerRow))] : []),
+    ...(card.table.length > 0
+      ? [
+          '### Questions',
+          ...table(
+            ['what if', 'answer'],
+            card.table.map((row) => answerRow(card.test ? { ...row, parts: [row.effect] } : row)),
+          ),
+        ]
+      : []),
     ...(card.test?.pin ? [PIN_IN_WORDS, block([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > ROWS ? [`${runs.length - ROWS} more runs are not in the tables.`] : []),

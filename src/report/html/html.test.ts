@@ -54,8 +54,8 @@ describe('the page', () => {
       ...['late-release', 'late-extend'].map((scenario) => result({ ...failed, scenario })),
     ];
     const text = textOf(await page(reported({ runs, skipped: [] }))).replace(/\s+/g, ' ');
-    expect(text).toMatch(/Bugs in your lock .*To change: Compare first.* late-release .* late-extend .*Limits of every lock on Sentinel/);
-    expect(text.match(/To change/g)).toHaveLength(1);
+    expect(text).toMatch(/Bugs in your lock .*To fix: Compare first.* late-release .* late-extend .*Limits of every lock on Sentinel/);
+    expect(text.match(/To fix/g)).toHaveLength(1);
   });
 
   it('gives the rate of violations where a scenario was repeated', async () => {

@@ -26,8 +26,8 @@ const adviceOf = ({ meaning, advice }: Group): string => {
 };
 
 /** The sign has the colour of the group, as in the bar above: only a bug or an unexplained failure is a red cross. A harmless run is green throughout. */
-const summaryOf = (card: Scorecard, group: Group, { result, status, word, colour, why }: ScoredRun): string =>
-  `<summary class="row">${icon((status === 'failed' || hasFailed(result)) && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${word}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
+const summaryOf = (card: Scorecard, group: Group, { result, status, label, colour, why }: ScoredRun): string =>
+  `<summary class="row">${icon((status === 'failed' || hasFailed(result)) && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${label}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
 
 async function* groupOf(card: Scorecard, group: Group, reported: Reported): AsyncGenerator<string> {
   const { name, title, entries, runs } = group;

@@ -2,6 +2,7 @@
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
+import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';
@@ -17,7 +18,7 @@ export const mistakeOf = ({ kind, title, breach, advice }: ShownMistake, elsewhe
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
     breach ? sequenceDiagram(breach) : '',
-    ...advice.map((text) => `<p class="change"><b>To change:</b> ${prose(text)}</p>`),
+    ...advice.map((text) => `<p class="change"><b>${remedyLabelOf({ kind })}:</b> ${prose(text)}</p>`),
     links.length === 0 ? '' : `<p><small>Seen beside another bug in ${links.join(', ')}.</small></p>`,
     '</div>\n',
   ].join('');

@@ -4,7 +4,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
-import type { Part } from '../scorecard/answers.ts';
+import { type Part, partsInWords } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
 import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
@@ -58,7 +58,7 @@ export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunR
     `<header>\n<h1>${icon(ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     only ? remarkOn(only) : '',
-    ...[...scope.witness, ...scope.questions].map((text) => `<p class="remark">${html(text)}</p>\n`),
+    ...[...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions].map((text) => `<p class="remark">${prose(text)}</p>\n`),
     card.test?.pin ? `<p class="remark">${PIN_IN_WORDS} <code>${html(card.test.pin)}</code></p>\n` : '',
     runs.length === 0 ? '' : `<p class="about">${runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS}</p>\n`,
     failure === undefined ? '' : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
@@ -72,11 +72,14 @@ const partOf = (part: Part): string => {
   return part.run ? `<a href="#run-${part.run.index}">${html(part.name)}</a>` : html(part.name);
 };
 
+const foldedEvidence = (effect: string, parts: readonly Part[]): string =>
+  partsInWords(parts) === effect ? prose(effect) : `<details><summary>${prose(effect)}</summary>${parts.map(partOf).join('')}</details>`;
+
 /** Empty unless the runs are of one custom lock. */
-export const questionsOf = ({ table }: Scorecard): string => {
+export const questionsOf = ({ table, test }: Scorecard): string => {
   const rows = table.map(
-    ({ colour, question, label, parts }) =>
-      `<li class="answer">${icon(ICONS[colour], colour)}<b>${question}</b> <span class="word ${colour}">${label}</span> <span class="why">${parts.map(partOf).join('')}</span></li>`,
+    ({ colour, question, label, effect, parts }) =>
+      `<li class="answer">${icon(ICONS[colour], colour)}<b>${question}</b> <span class="word ${colour}">${label}</span> <div class="why">${test ? foldedEvidence(effect, parts) : parts.map(partOf).join('')}</div></li>`,
   );
   return rows.length === 0 ? '' : `<section id="questions"><h2>What if …</h2><ul class="card">\n${rows.join('\n')}\n</ul></section>\n`;
 };

@@ -6,13 +6,15 @@ import { proofInWords } from './proof-in-words.ts';
 
 const MISTAKE_LABELS = {
   bug: 'Bug in the lock',
-  precaution: 'Precaution it does not take',
+  precaution: 'Missing precaution',
   'cause-unknown': 'Failed, cause unknown',
 } as const;
+
+export const remedyLabelOf = ({ kind }: Pick<Mistake, 'kind'>): string => (kind === 'precaution' ? 'To be safer' : 'To fix');
 
 /** For formats without columns or colours, which escape the lines themselves. */
 export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => [
   `${breach && checkOf(breach.name) === 'data' ? 'Bug in the application' : MISTAKE_LABELS[kind]}: ${title}`,
   ...(breach ? proofInWords(breach).map((line) => `  ${line}`) : []),
-  ...(advice === undefined ? [] : [`To change: ${advice}`]),
+  ...(advice === undefined ? [] : [`${remedyLabelOf({ kind })}: ${advice}`]),
 ];

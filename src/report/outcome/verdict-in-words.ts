@@ -2,6 +2,7 @@
 
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import { type FailureClass, failureClassOf, isTooSlow } from '../../judge/verdict/failure-class.ts';
+import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { CheckName } from '../../model/failures.ts';
 import { topologyInWords } from '../../model/topology.ts';
@@ -123,19 +124,28 @@ const isDataSafe = (result: RunResult): boolean => {
 /** Removing another's key is a mistake, even if it did no harm this time. */
 const isTheft = ({ name, verdict }: CheckResult): boolean => verdict === 'fail' && (name === 'release' || name === 'continuity');
 
-const isBroken = ({ lock }: RunResult): boolean => BROKEN_LOCKS.some(({ name }) => name === lock);
+export const isBrokenOnPurpose = ({ lock }: RunResult): boolean => BROKEN_LOCKS.some(({ name }) => name === lock);
 
 /** Gives exit code 0 for a known-broken lock in a scenario that expects nothing of it. */
 export const ACCEPTING = '--expect violated';
 
 /** A known-broken lock failed in a scenario that has no expectation of its own for it. */
 export const isKnownBroken = (result: RunResult): boolean =>
-  result.verdict === 'violated' && !result.asExpected && alternativesIn(result.expected)[0] === 'holds' && isBroken(result);
+  result.verdict === 'violated' && !result.asExpected && alternativesIn(result.expected)[0] === 'holds' && isBrokenOnPurpose(result);
+
+/** What happened in a run that came out as expected, as a clause. */
+export const expectedOutcomeInWords = (run: RunResult): string => {
+  if (run.verdict === 'holds') return 'the lock held';
+  if (run.verdict !== 'violated' && run.verdict !== 'unavailable') return 'the run proved nothing';
+  if (isBrokenOnPurpose(run)) return 'broken on purpose, and caught';
+  if (run.verdict === 'unavailable') return 'work had to wait, as expected';
+  return `${harmInWords(run)}${isDataSafe(run) ? ', but no update is lost' : isCustomLock(run) ? ', as expected' : `: ${whyExpected(run)}`}`;
+};
 
 /** Why a violation was expected. Every lock that expires can be held for too long, whatever servers it is on. */
 const whyExpected = (result: RunResult): string => {
   const { lock, topology } = result;
-  if (isBroken(result)) return 'this lock is known to be broken';
+  if (isBrokenOnPurpose(result)) return 'this lock is known to be broken';
   const overlaps = overlapsOf(result);
   const outstayed = overlaps.length > 0 && overlaps.every((finding) => finding.class === 'overrun');
   const ends = SOUND_LOCKS.find(({ name }) => name === lock)?.lease === false ? 'that end with a connection' : 'that expire';

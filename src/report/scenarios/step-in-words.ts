@@ -63,11 +63,11 @@ const eventInWords = ({
   type,
   f = 'acquire',
   held,
-  by = held ? 'another' : 'a contender',
+  by = held ? 'another contender' : 'a contender',
   key,
 }: Extract<Trigger, { on: 'event' }>): string => {
   const what = type in OPERATIONS ? OPERATIONS[type as OfOperation][f] : EVENTS[type as Exclude<TriggerEvent, OfOperation>];
-  return `${by} ${what}${key === undefined ? '' : `, at ${key}`}${held ? ', at the lock that the holder has' : ''}`;
+  return `${by} ${what}${key === undefined ? '' : `, at ${key}`}${held ? ' on the same key' : ''}`;
 };
 
 const keyInWords = ({ state, nodes }: Extract<Trigger, { on: 'key' }>): string =>

@@ -50,7 +50,7 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ['not tested: crash-restart was not selected. Passed: aof-restart', 'server-restart', [passed('aof-restart')]],
   ['survives: mine', 'failover', [passed('mine', { asked: { question: 'failover' } })]],
   [
-    'limit: holders overlap in crash-restart (1 passed, 1 skipped)',
+    'limit: holders overlap in crash-restart. Passed: aof-restart. Skipped: aof-slow-disk',
     'server-restart',
     [passed('aof-restart'), failed('crash-restart', { mistakes: [] })],
     [skip('aof-slow-disk')],

@@ -2,12 +2,11 @@
 
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
-import { RACE_FIRST } from '../../model/data.ts';
 import { CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Asked, QUESTION_IDS, QUESTIONS, type QuestionId } from '../../model/question.ts';
-import type { DataFacts } from '../../model/test-facts.ts';
+import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { serversInWords } from '../outcome/limits.ts';
@@ -17,19 +16,16 @@ import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts'
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
-import { dataSurvives, dataTrialsOf } from './data-answers.ts';
+import { dataSurvives, dataTrialsOf, isDataBug } from './data-answers.ts';
+import { effectOfPass, harmOfCaveat, harmOfFailure } from './effects.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
-import type { ScoredRun } from './scored-run.ts';
+import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
 export const LABELS: Readonly<Record<Outcome, string>> = {
-  bug: 'bug',
-  'cause-unknown': 'cause unknown',
-  'too-slow': 'too slow',
-  precaution: 'missing precaution',
-  limit: 'limit',
+  ...CLASS_LABELS,
   survives: 'survives',
   'not-tested': 'not tested',
 };
@@ -51,14 +47,14 @@ export interface Answer extends QuestionRuns {
   readonly outcome: Outcome;
   /** Every failure was accepted or expected. */
   readonly isAccepted: boolean;
-  /** It was not tested, because these servers have none that could take over. */
-  readonly doesNotApply?: true;
   /** Only a caveat keeps it from surviving, such as a lost job that no promise covers. */
   readonly hasOnlyCaveats?: true;
   readonly colour: Colour | 'grey';
   /** The outcome in words. */
   readonly label: string;
-  /** What follows the label. */
+  /** What happens to the user's work, or why that is not known. */
+  readonly effect: string;
+  /** The evidence, with the names of the scenarios. */
   readonly parts: readonly Part[];
 }
 
@@ -105,8 +101,8 @@ const isBuiltIn = ({ result }: ScoredRun): boolean => BUILT_IN_QUESTIONS.some(({
 
 const isExcused = (result: RunResult): boolean => testStatusOf(result) === 'passed' && !isToleratedMistake(result);
 
-const labelOf = ({ result, word }: ScoredRun, failureClass: FailureClass): string =>
-  `${LABELS[failureClass]}${!isExcused(result) ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
+const labelOf = ({ result, word, isIgnored }: ScoredRun, failureClass: FailureClass): string =>
+  `${LABELS[failureClass]}${isIgnored ? ', ignored' : !isExcused(result) ? '' : word === 'ACCEPTED' ? ', accepted' : ', expected'}`;
 
 /** The worst failure gives the label. Runs that failed alike share a sentence. Undefined if no run failed. */
 const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns | 'question'> | undefined => {
@@ -125,7 +121,14 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns 
   });
   const isAccepted = failures.every(({ run }) => isExcused(run.result));
   const colour = ['bug', 'cause-unknown'].includes(worst.outcome) && worst.run.status !== 'passed' ? 'red' : 'yellow';
-  return { outcome: worst.outcome, isAccepted, colour, label: worst.label, parts: joined(sentences, '; ') };
+  return {
+    outcome: worst.outcome,
+    isAccepted,
+    colour,
+    label: worst.label,
+    effect: harmOfFailure(worst.run).effect,
+    parts: joined(sentences, '; '),
+  };
 };
 
 /** The scenarios that gave no answer. */
@@ -135,15 +138,24 @@ const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): Part[][] => [
   titled('Not run', notRun),
 ];
 
-const countsIn = ({ runs, skipped }: QuestionRuns): Part[] => {
-  const counts = { passed: runs.filter(hasPassed).length, 'without proof': runs.filter(isUnproved).length, skipped: skipped.length };
-  const words = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? `${count} ${what}` : []));
-  return words.length === 0 ? [] : [`(${words.join(', ')})`];
-};
+/** Adds the scenarios that did not fail. */
+const withOtherScenarios = (failures: readonly Part[], evidence: QuestionRuns): Part[] =>
+  joined([failures, titled('Passed', evidence.runs.filter(hasPassed)), ...gapsIn({ ...evidence, notRun: [] })], '. ');
+
+/** For an answer that names no scenario. */
+const saying = (effect: string): Pick<Answer, 'effect' | 'parts'> => ({ effect, parts: [effect] });
 
 const SURVIVES = { outcome: 'survives', isAccepted: false, colour: 'green', label: LABELS.survives } as const;
 /** The run of another question has its proof. */
-const DATA_BUG = { outcome: 'bug', isAccepted: false, colour: 'red', label: LABELS.bug, parts: [CHECKS.data.harm.text] } as const;
+const dataBugIn = (runs: readonly ScoredRun[]) => {
+  const finds = runs.filter(({ mistakes }) => mistakes.some(isDataBug));
+  const bug = { outcome: 'bug', isAccepted: false, colour: 'red', label: LABELS.bug, ...saying(CHECKS.data.harm.text) } as const;
+  return finds.length > 0 && finds.every(({ isIgnored }) => isIgnored)
+    ? ({ ...bug, colour: 'yellow', label: `${bug.label}, ignored` } as const)
+    : bug;
+};
+const checkedInWords = (trials: DataFaultFacts | undefined): string => `checked in ${plural(trials?.held ?? 0, 'trial')}`;
+const NO_DATA_ANSWER = 'a check of the data gave no answer';
 const DATA_SURVIVES = 'the data survives';
 const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
 
@@ -158,6 +170,7 @@ const withJobNotes = <Row extends Answer>(answer: Row): Row => {
     hasOnlyCaveats: true,
     colour: 'yellow',
     label,
+    effect: harmOfCaveat(label).effect,
     parts: joined([...notes, ['Scenarios: ', ...answer.parts]], '. '),
   };
 };
@@ -187,6 +200,16 @@ const skipInWords = ({ scenario, lock, reason, hint }: SkippedRun): string =>
     .flat()
     .map((text) => text.replace(/\.$/, ''))
     .join('. ')}`.replaceAll(lock, () => shortLockName(lock));
+
+/** The first clause of the reason, unless the work address would let the scenario run. */
+const skipInShort = ({ scenario, lock, reason, hint }: SkippedRun): string =>
+  `${reason} ${hint}`.includes('$WORK_URL')
+    ? 'needs work that calls $WORK_URL/KEY'
+    : reason
+        .replaceAll(lock, 'your lock')
+        .replace(`${scenario} needs`, 'needs')
+        .replace(`${scenario} `, 'the test ')
+        .replace(/\. .*|(?<=^needs .*), and .*/, '');
 
 export const answersOf = ({
   runs,
@@ -225,20 +248,25 @@ export const answersOf = ({
   };
 
   /** The first reason that applies, and then the other scenarios of the question. */
-  const whyOpen = (id: QuestionId, evidence: QuestionRuns): Part[] => {
+  const whyOpen = (id: QuestionId, evidence: QuestionRuns): Pick<Answer, 'effect' | 'parts'> => {
     const unproved = evidence.runs.filter((run) => isUnproved(run) && (isNeeded(run) || isSuspect(run)));
     const unselected = evidence.notRun.find(decides) ?? evidence.notRun[0];
     const mainSkip = evidence.skipped.find(({ scenario }) => decides(scenario)) ?? evidence.skipped.find((run) => !askedInSkip(run)?.mild);
     const skip = unproved.length === 0 && unselected === undefined ? mainSkip : undefined;
-    const reason = (): Part[] => {
+    const reason = (): Pick<Answer, 'effect' | 'parts'> => {
       const luck = unproved.length === 1 && unproved[0] && luckOf(unproved[0].result);
-      if (unproved.length > 0) return [...namesOf(unproved), luck ? ` passed, but ${luck}` : ' proved nothing'];
-      if (unselected !== undefined) return [{ name: unselected }, isIncomplete ? ' was not run' : ' was not selected'];
-      return [skip ? skipInWords(skip) : otherServersFor(id, runs)];
+      if (unproved.length > 0)
+        return { effect: luck || 'a run proved nothing', parts: [...namesOf(unproved), luck ? ` passed, but ${luck}` : ' proved nothing'] };
+      if (unselected === undefined)
+        return skip ? { effect: skipInShort(skip), parts: [skipInWords(skip)] } : saying(otherServersFor(id, runs));
+      return isIncomplete
+        ? { effect: 'the test ended early', parts: [{ name: unselected }, ' was not run'] }
+        : { effect: 'this command left it out', parts: [{ name: unselected }, ' was not selected'] };
     };
+    const { effect, parts } = reason();
     const rest = { runs: evidence.runs.filter((run) => !unproved.includes(run)), skipped: evidence.skipped.filter((run) => run !== skip) };
     const passed = titled(rest.runs.some(provesSurvival) ? 'Passed' : 'Passed, but too mild to tell', rest.runs.filter(hasPassed));
-    return joined([reason(), passed, ...gapsIn({ ...rest, notRun: [] })], '. ');
+    return { effect, parts: joined([parts, passed, ...gapsIn({ ...rest, notRun: [] })], '. ') };
   };
 
   const answers = QUESTION_IDS.map((id) => {
@@ -246,29 +274,17 @@ export const answersOf = ({
     const row = { id, question: QUESTIONS[id], ...evidence };
     const failure = failureIn(evidence.runs);
     const trials = dataTrialsOf(data, id);
-    if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...DATA_BUG };
-    if (failure) return { ...row, ...failure, parts: joined([failure.parts, countsIn(evidence)], ' ') };
+    if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...dataBugIn(runs) };
+    if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
     const overlaps = data !== undefined && evidence.runs.some(({ word }) => word === 'DATA SAFE');
     if (dataSurvives(data, id) || (overlaps && survives(evidence))) {
-      const held = `the invariant held${trials?.held ? ` in ${plural(trials.held, 'trial')}` : ''}`;
-      return { ...row, ...SURVIVES, label: DATA_SURVIVES, parts: [overlaps ? `holders overlap, and ${held}` : held] };
+      return { ...row, ...SURVIVES, label: DATA_SURVIVES, ...saying(overlaps ? 'work overlaps without harm' : checkedInWords(trials)) };
     }
-    const doesNotApply = id === 'failover' && Object.values(evidence).flat().length === 0 && used.every((kind) => kind.endsWith('single'));
-    if (data?.withoutLock !== undefined || (trials && !trials.skipped && evidence.runs.length === 0))
-      return {
-        ...row,
-        ...NOT_TESTED,
-        parts: [
-          trials?.skipped ??
-            (trials
-              ? data?.faults['race']?.isBroken
-                ? RACE_FIRST
-                : 'a trial of the data has no answer'
-              : 'only the scenarios of a lock ask this'),
-        ],
-      };
-    if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...(doesNotApply && { doesNotApply }), parts: whyOpen(id, evidence) };
-    return { ...row, ...SURVIVES, parts: joined([namesOf(evidence.runs.filter(hasPassed)), ...gapsIn(evidence)], '. ') };
+    if (data?.withoutLock !== undefined)
+      return { ...row, ...NOT_TESTED, ...saying(trials?.skipped ?? (trials ? NO_DATA_ANSWER : data.withoutLock.replace(/ \(.*/s, ''))) };
+    if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...whyOpen(id, evidence) };
+    const passed = evidence.runs.filter(hasPassed);
+    return { ...row, ...SURVIVES, effect: effectOfPass(passed, id), parts: joined([namesOf(passed), ...gapsIn(evidence)], '. ') };
   });
   const rest = evidenceOf(undefined);
   const ofCalls = data?.requests ? rest.runs.filter(({ result }) => result.checks.every(({ name }) => name === 'data')) : [];
@@ -285,17 +301,25 @@ export const isSuspect = (run: ScoredRun): boolean =>
 /** It needs no fault, so it is none of the questions that `--require` takes. */
 const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): Answer => {
   const [row, trials] = [{ question: 'two calls run at once', runs, skipped: [], notRun: [] }, dataTrialsOf(data, undefined)];
-  if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? DATA_BUG) };
-  if (!dataSurvives(data, undefined)) return { ...row, ...NOT_TESTED, parts: ['a trial of the data has no answer'] };
-  return { ...row, ...SURVIVES, label: DATA_SURVIVES, parts: [`the invariant held in ${plural(trials?.held ?? 0, 'trial')}`] };
+  if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
+  if (!dataSurvives(data, undefined)) return { ...row, ...NOT_TESTED, ...saying(NO_DATA_ANSWER) };
+  return { ...row, ...SURVIVES, label: DATA_SURVIVES, ...saying(checkedInWords(trials)) };
 };
+
+export const OTHER_SCENARIOS = 'other scenarios';
 
 const otherScenarios = (evidence: QuestionRuns): Answer | undefined => {
   if (evidence.runs.length + evidence.skipped.length === 0) return undefined;
-  const row = { question: 'other scenarios', ...evidence };
+  const row = { question: OTHER_SCENARIOS, ...evidence };
   const passed = evidence.runs.filter(hasPassed);
   const failure = failureIn(evidence.runs);
-  if (failure) return { ...row, ...failure, parts: joined([failure.parts, titled('Passed', passed), ...gapsIn(evidence)], '. ') };
-  if (passed.length === 0) return { ...row, ...NOT_TESTED, parts: joined(gapsIn(evidence), '. ') };
-  return { ...row, ...SURVIVES, label: 'passed', parts: joined([namesOf(passed), ...gapsIn(evidence)], '. ') };
+  if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
+  if (passed.length === 0) return { ...row, ...NOT_TESTED, effect: 'no run gave an answer', parts: joined(gapsIn(evidence), '. ') };
+  return {
+    ...row,
+    ...SURVIVES,
+    label: 'passed',
+    effect: effectOfPass(passed),
+    parts: joined([namesOf(passed), ...gapsIn(evidence)], '. '),
+  };
 };

@@ -38,20 +38,24 @@ export const isHarmless = (result: RunResult, data: DataFacts | undefined): bool
 
 export const isDataBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'data';
 
+export const isJobBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'delivery';
+
+/** The lock itself may be right. */
+export const isApplicationBug = (bug: { readonly name: string }): boolean => isDataBug(bug) || isJobBug(bug);
+
 /** The trials without an answer. A fault that has broken the data needs no more of them. */
 export const dataTrialsLeft = (data: DataFacts | undefined): number =>
   Object.values(data?.faults ?? {}).reduce((sum, { trials, held, isBroken }) => sum + (isBroken ? 0 : trials - held), 0);
 
+/** The runs are of an application, and no invariant was asked. */
+export const hasUncheckedData = (runs: readonly RunResult[]): boolean =>
+  !runs.some(({ checks }) => checks.some(({ name }) => name === 'data')) &&
+  runs.some(({ witness, checks }) => witness || checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null));
+
 /** How the data was checked. Empty for a lock that has no data of its own. */
 export const dataInWords = (data: DataFacts | undefined, runs: readonly RunResult[]): string[] => {
-  if (!data) {
-    const isVerified = runs.some(({ checks }) => checks.some(({ name }) => name === 'data'));
-    const isApplication = runs.some(
-      ({ witness, checks }) => witness || checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null),
-    );
-    return isApplication && !isVerified ? ['Its data was not checked: add --verify-sql QUERY or --verify COMMAND.'] : [];
-  }
-  if (data.requests === 0) return ['The invariant was asked after each scenario. To make the races of one call too, add --load.'];
+  if (!data) return hasUncheckedData(runs) ? ['Its data was not checked: add --verify-sql QUERY or --verify COMMAND.'] : [];
+  if (data.requests === 0) return ['The data was checked after each scenario. To test two calls at once too, add --load.'];
   const held = Object.values(data.faults).reduce((sum, facts) => sum + facts.held, 0);
   return [
     `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}${Object.values(data.faults).some(({ isBroken }) => isBroken) ? ', and failed in others' : ''}.`,

@@ -5,7 +5,7 @@ import { duration } from '../../model/phrases.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { type Colour, isToleratedMistake, type VerdictWord } from '../outcome/verdict-in-words.ts';
-import { isDataBug } from './data-answers.ts';
+import { isApplicationBug } from './data-answers.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export type GroupName =
@@ -68,7 +68,7 @@ const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
 export const GROUPS: readonly GroupDefinition[] = [
   {
     name: 'bugs',
-    title: (runs) => `Bugs in your ${runs.some(({ mistakes }) => mistakes.some(isDataBug)) ? 'application' : 'lock'}`,
+    title: (runs) => `Bugs in your ${runs.some(({ mistakes }) => mistakes.some(isApplicationBug)) ? 'application' : 'lock'}`,
     label: 'with a bug',
     colour: 'red',
     needsAction: true,
@@ -87,8 +87,8 @@ export const GROUPS: readonly GroupDefinition[] = [
   },
   {
     name: 'precautions',
-    title: () => 'Precautions it does not take',
-    label: 'without a precaution',
+    title: () => 'Missing precautions',
+    label: 'with a missing precaution',
     colour: 'yellow',
     needsAction: true,
     listsMistakes: true,
@@ -121,7 +121,7 @@ export const GROUPS: readonly GroupDefinition[] = [
   {
     name: 'limits',
     title: (runs) => limitsInWords(runs.map(({ result }) => result)),
-    label: 'beyond this kind of lock',
+    label: 'at a limit',
     colour: 'yellow',
     needsAction: false,
     meaning: LIMIT_IN_WORDS,

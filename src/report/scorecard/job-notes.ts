@@ -11,14 +11,19 @@ const checksOf = (runs: readonly ScoredRun[]): CheckResult[] => runs.flatMap(({ 
 export const caveatsOf = (runs: readonly ScoredRun[]): Finding[] =>
   [...grouped(caveatsIn(checksOf(runs)), ({ caveat }) => caveat).values()].map(([first]) => first);
 
+/** Sums a figure of the check `delivery`. */
+export const jobCountOf = (runs: readonly ScoredRun[], figure: string): number =>
+  checksOf(runs).reduce((total, { name, values }) => total + (name === 'delivery' ? Number(values[figure]) : 0), 0);
+
+export const caveatInWords = ({ text, why }: Finding): string => `${text} That does not fail the test: ${why}`;
+
 /** Sentences without their last full stop. */
 export const jobNotesOf = (runs: readonly ScoredRun[]): string[] => {
   const checks = checksOf(runs);
-  const sum = (figure: string): number =>
-    checks.reduce((total, { name, values }) => total + (name === 'delivery' ? Number(values[figure]) : 0), 0);
+  const sum = (figure: string): number => jobCountOf(runs, figure);
   const absorption = checks.find(({ name, verdict, values }) => name === 'mutual-exclusion' && verdict === 'pass' && 'absorbed' in values)
     ?.findings[0]?.why;
-  const caveats = caveatsOf(runs).map(({ text, why }) => `${text} That does not count: ${why}`);
+  const caveats = caveatsOf(runs).map(caveatInWords);
   const broken = checks.flatMap(({ findings }) => findings).find(({ check, counts }) => check === 'delivery' && counts);
   const isAllowed = !checks.some(({ name, findings }) => name === 'delivery' && findings.length > 0);
   return [

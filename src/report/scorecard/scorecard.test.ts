@@ -115,7 +115,7 @@ it('puts each run into one group, the bugs first, and says a bug once', () => {
     groups.map(({ title, entries }) => [title, ...entries.map((entry) => entry.runs.map((run) => run.result.scenario).join())]),
   ).toEqual([
     ['Bugs in your lock', 'late-release,late-extend', 'latency'],
-    ['Precautions it does not take', 'long-work'],
+    ['Missing precautions', 'long-work'],
     ['Too slow', 'latency'],
     ['Nothing was proved here', 'clock-jump'],
     ['Limits of every lock on Sentinel', 'failover'],

@@ -3,7 +3,7 @@
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import { QUESTION_IDS } from '../../model/question.ts';
-import { hasEndedEarly } from '../../model/test-facts.ts';
+import { hasEndedEarly, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isCustomLock, serversInWords } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
@@ -55,15 +55,25 @@ const worstFirst = (one: ScoredRun, other: ScoredRun): number => WORST_FIRST.ind
 const groupOf = (
   { name, label, colour, needsAction, meaning, ...definition }: GroupDefinition,
   members: readonly ScoredRun[],
-  hasInvariant: boolean,
+  test: TestFacts | undefined,
 ): Group => {
   const sorted = members.toSorted(worstFirst);
   const entries = definition.listsMistakes ? entriesByMistake(sorted) : [{ runs: sorted }];
   const runs = entries.flatMap((entry) => entry.runs);
   // With an invariant, only its failure calls for a remedy.
-  const advice = hasInvariant && name === 'limits' ? undefined : definition.advice?.(runs);
+  const advice = test?.data && name === 'limits' ? undefined : definition.advice?.(runs);
   const texts = { title: definition.title(runs), ...(meaning !== undefined && { meaning }), ...(advice !== undefined && { advice }) };
-  return { name, label, colour, needsAction, ...texts, entries, runs };
+  // `test` passes missing precautions and ignored bugs.
+  const passes = test !== undefined && runs.every(({ status }) => status === 'passed');
+  return {
+    name,
+    label,
+    colour: passes && colour === 'red' ? 'yellow' : colour,
+    needsAction: needsAction && !passes,
+    ...texts,
+    entries,
+    runs,
+  };
 };
 
 const askedInWords = (answers: readonly Answer[]): string => {
@@ -111,9 +121,7 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
     table: isOneScenario && !facts?.data ? [] : [...(race ? [race] : []), ...answers, ...(others ? [others] : [])],
     ...(isOneLock && { lock: { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) } }),
     servers: serversInWords(results),
-    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) =>
-      groupOf(definition, inGroup(definition.name), facts?.data !== undefined),
-    ),
+    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) => groupOf(definition, inGroup(definition.name), facts)),
     skipped,
     ...(failure !== undefined && { failure }),
   };

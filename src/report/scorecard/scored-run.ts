@@ -14,11 +14,23 @@ import { type Colour, classOf, colourOf, hitsLimit, type VerdictWord, verdictWor
 import type { Runs } from '../report.ts';
 import { dataSurvives, isHarmless } from './data-answers.ts';
 
+export const CLASS_LABELS: Readonly<Record<FailureClass, string>> = {
+  bug: 'bug',
+  'cause-unknown': 'cause unknown',
+  'too-slow': 'too slow',
+  precaution: 'missing precaution',
+  limit: 'limit',
+};
+
 export interface ScoredRun {
   readonly result: RunResult;
   /** Its place among the runs of the command. */
   readonly index: number;
   readonly word: VerdictWord;
+  /** What its row shows: its word, or in `test` the class of its failure, as the questions do. */
+  readonly label: string;
+  /** `--ignore` names all its bugs. */
+  readonly isIgnored?: true;
   /** Absent unless a custom lock failed. The failure may be accepted or expected. */
   readonly failureClass?: FailureClass;
   /** A limit or a missing precaution is never red. */
@@ -33,10 +45,10 @@ const coverageInWords = ({ checks, outcome }: RunResult): string => {
   const coverage = checks.find(({ name }) => name === 'coverage');
   if (!coverage) return outcome[0] ?? '';
   const { grants = 0, attempts, contended = 0 } = coverage.values;
-  const holds = plural(Number(grants), 'hold');
+  const taken = `The lock was taken ${plural(Number(grants), 'time')}`;
   // A program with work of its own does not log when it asks for the lock.
-  if (attempts === null) return `${holds}; during ${contended} of them another copy was at work.`;
-  return `${holds}; the lock was requested ${plural(Number(contended), 'time')} while it was held.`;
+  if (attempts === null) return `${taken}, and every check passed.`;
+  return `${taken}, and requested ${plural(Number(contended), 'time')} while it was held.`;
 };
 
 const whyOf = (result: RunResult, word: VerdictWord): string => {
@@ -63,6 +75,7 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
     result,
     index,
     word,
+    label: word,
     ...(failureClass && { failureClass }),
     colour: colourOf(result),
     status: testStatusOf(result),
@@ -81,6 +94,8 @@ export const statusInTest = (
   return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? 'passed' : 'failed';
 };
 
+export const labelInTest = ({ failureClass, word }: ScoredRun): string => (failureClass ? CLASS_LABELS[failureClass] : word.toLowerCase());
+
 const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   const { result, index } = run;
   if (isHarmless(result, test.data))
@@ -88,6 +103,7 @@ const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
       result,
       index,
       word: 'DATA SAFE',
+      label: 'data safe',
       colour: 'green',
       status: 'passed',
       mistakes: [],
@@ -95,7 +111,9 @@ const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
     };
   // A steady load may use up the data, and leave the lock nothing to do. The trials of the data have asked the same.
   const isAnswered = result.verdict === 'inconclusive' && result.failure === undefined && dataSurvives(test.data, result.asked?.question);
-  return { ...run, status: isAnswered ? 'passed' : statusInTest(run, test) };
+  const status = isAnswered ? 'passed' : statusInTest(run, test);
+  const isIgnored = run.failureClass === 'bug' && status === 'passed' && result.accepted === undefined;
+  return { ...run, status, label: labelInTest(run), ...(isIgnored && { isIgnored, colour: 'yellow' }) };
 };
 
 export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>

@@ -6,15 +6,14 @@ import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import { DATA_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { ALL_SCENARIOS, DATA_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import { shellWords } from '../text/shell-words.ts';
 import type { Answer } from './answers.ts';
-import { partsInWords } from './answers.ts';
-import { dataTrialsLeft, isDataBug } from './data-answers.ts';
-import { scenariosOf } from './entries.ts';
+import { dataTrialsLeft, isDataBug, isJobBug } from './data-answers.ts';
+import { harmOfFailure, RISKS, risksOf } from './effects.ts';
 import type { Headline } from './headline.ts';
-import { caveatsOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
+import { remediesOf, untestedInWords } from './test-notes.ts';
 
 /** A reason for a red test that no single run shows. */
 export interface Objection {
@@ -27,6 +26,10 @@ export interface TestVerdict {
   readonly exitCode: number;
   readonly headline: Headline;
   readonly objections: readonly Objection[];
+  /** What to do about limits and missing precautions. */
+  readonly remedies: readonly string[];
+  /** What was not tested, beside the open questions. */
+  readonly untested: readonly string[];
   /** What the sweep has tried, in a sentence. */
   readonly sweep: string;
   /** The option that pins what the lock survives. Absent if that is required already. */
@@ -54,12 +57,12 @@ const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
   runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated') ? EXIT.violated : EXIT.unavailable;
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): Objection[] =>
-  answers.flatMap(({ id, outcome, label, parts, runs, hasOnlyCaveats }) => {
+  answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
     if (!facts.required.includes(id) || outcome === 'survives' || hasOnlyCaveats || (isOpen && isPart)) return [];
     return {
       title: `${id} is required`,
-      text: `${id} is required, and its answer is "${label}": ${partsInWords(parts)}.`,
+      text: `--require ${id} is not met (${label}: ${effect}).`,
       exitCode: isOpen ? EXIT.inconclusive : exitCodeOfFailures(runs),
     };
   });
@@ -71,25 +74,28 @@ const workLeft = ({
   data,
   sweep: { requests, trials, tried, doubt, skipped },
 }: TestFacts): Objection[] => {
-  const ofSweep = requests === 0 ? 'the sweep' : tried < trials && `${plural(trials - tried, 'fault')} of the sweep`;
-  const ofData = dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'trial')} of the data`] : [];
-  const left = [...ofData, ...unfinished.filter((name) => name !== endedBy), ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
+  const ofSweep =
+    requests === 0 ? 'the faults at single requests' : tried < trials && `${plural(trials - tried, 'fault')} at single requests`;
+  const ofData = dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'check')} of the data`] : [];
+  const scenarios = unfinished.filter((name) => name !== endedBy).length;
+  const ofScenarios = unfinished.includes(ALL_SCENARIOS) ? [ALL_SCENARIOS] : scenarios > 0 ? [plural(scenarios, 'scenario')] : [];
+  const left = [...ofData, ...ofScenarios, ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
   if (left.length === 0) return [];
   const objection = (text: string): Objection[] => [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
-  if (endedBy === CALLS_IN_TURN) return objection('Nothing else was tested, since the invariant needs no rival to fail.');
+  if (endedBy === CALLS_IN_TURN) return objection('Nothing else was tested, since the data goes wrong even with one call at a time.');
   if (endedBy !== undefined) return objection(`The lock fails without a fault, so the test ended early. Not tested: ${list(left)}.`);
   return objection(
     isOutOfTime
-      ? `The time ran out before ${list(left)}. ${MORE_TIME}`
+      ? `The time ran out. Still to do: ${list(left)}. ${MORE_TIME}`
       : `No answer for ${list(left)}. ${(ofData.length > 0 ? data?.doubt : doubt) ?? ''}`.trim(),
   );
 };
 
 const sweepInWords = ({ requests, leftOut = 0, trials, tried, skipped }: TestFacts['sweep']): string => {
-  if (skipped !== undefined) return `The sweep does not apply: ${skipped}.`;
-  if (requests === 0) return 'The sweep did not begin.';
-  const where = `${leftOut > 0 ? `${requests} of ` : ''}${plural(requests + leftOut, 'request')}`;
-  return `The sweep tried ${tried === trials ? 'all' : `${tried} of`} ${plural(trials, 'fault')} at ${where} of the lock.${leftOut > 0 ? ' `hunt` tries more.' : ''}`;
+  if (skipped !== undefined) return `The test of single requests was left out: ${skipped}.`;
+  if (requests === 0) return 'The test of single requests did not begin.';
+  const rest = leftOut > 0 ? ` It left out ${plural(leftOut, 'more request')}: use \`hunt\`.` : '';
+  return `The test injected ${tried === trials ? '' : `${tried} of `}${plural(trials, 'fault')} at ${plural(requests, 'request')} of the lock.${rest}`;
 };
 
 /** A question that the lock has survived by chance would make the pinned test flaky. */
@@ -108,25 +114,26 @@ const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => 
     : { replay: shellWords(['npx', 'redlock-chaos', 'run', '--replay', `.redlock-chaos/${basename(folder)}`, ...options]) };
 };
 
-/** What a green test does not promise. */
-const reservationsOf = ({ answers, runs, isPart }: TestResults): string[] => {
-  const ids = (fits: (row: Row) => boolean): string[] => answers.filter(fits).map(({ id }) => id);
-  const showing = (wanted: FailureClass): string[] => {
-    const shows = ({ failureClass }: ScoredRun): boolean => failureClass === wanted;
-    const outsideQuestions = runs.filter((run) => shows(run) && !answers.some((row) => row.runs.includes(run)));
-    return [...ids((row) => row.runs.some(shows)), ...scenariosOf(outsideQuestions)];
-  };
-  const all = {
-    'Ignored bugs': [
-      ...new Set(runs.flatMap(({ failureClass, mistakes }) => (failureClass === 'bug' ? mistakes.map(({ name }) => name) : []))),
-    ],
-    'Missing precautions': showing('precaution'),
-    Limits: showing('limit'),
-    'Work may be lost or repeated': ids((row) => caveatsOf(row.runs).length > 0),
-    'Does not apply': ids(({ doesNotApply }) => doesNotApply === true),
-    'Not tested': isPart ? [] : ids(({ outcome, doesNotApply }) => outcome === 'not-tested' && !doesNotApply),
-  };
-  return Object.entries(all).flatMap(([title, names]) => (names.length > 0 ? `${title}: ${names.join(', ')}` : []));
+/** What a green test does not promise. Empty if no question was tested. */
+const risksInWords = ({ answers, runs, facts }: TestResults): string[] => {
+  const tested = answers.filter(({ outcome }) => outcome !== 'not-tested');
+  const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
+  const situations = plural(tested.length, 'tested situation');
+  const risks = risksOf(harmed.length > 0 ? harmed.flatMap((row) => row.runs) : runs);
+  const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
+  if (harmed.length > 0) return [`${canHappen} in ${harmed.length} of ${situations}`];
+  const survives = `Your ${facts.data ? 'data' : 'lock'} survives ${tested.length === answers.length ? 'all' : 'the'} ${situations}`;
+  return [...(tested.length > 0 ? [survives] : []), ...(risks.length > 0 ? [`${canHappen} in other scenarios`] : [])];
+};
+
+const bugsInWords = (bugs: readonly ScoredRun[], { ignored }: TestFacts): string => {
+  const mistakes = bugs.flatMap((run) => run.mistakes).filter(({ name }) => !ignored.includes(name));
+  const unnamed = bugs.filter((run) => run.mistakes.length === 0);
+  const count = plural(new Set(mistakes.map(({ title }) => title)).size + unnamed.length, 'bug');
+  if (mistakes.some(isDataBug)) return `Your data can go wrong: the application has ${count}`;
+  const ofJobs = bugs.find((run) => run.mistakes.some(isJobBug));
+  if (ofJobs) return `Your jobs can ${harmOfFailure(ofJobs).risk}: the application or its queue has ${count}`;
+  return `Your lock ${exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working'}: it has ${count}`;
 };
 
 const headlineOf = (results: TestResults, exitCode: number): Headline => {
@@ -134,30 +141,23 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const failing = (wanted: FailureClass | undefined): ScoredRun[] =>
     runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
   const [bugs, unexplained, slow, unproved] = [failing('bug'), failing('cause-unknown'), failing('too-slow'), failing(undefined)];
-  const bugCount = new Set(bugs.flatMap(({ mistakes, index }) => (mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`)))
-    .size;
   const unmet = answers.filter(
     ({ id, outcome, hasOnlyCaveats }) =>
       facts.required.includes(id) && !hasOnlyCaveats && outcome !== 'survives' && outcome !== 'not-tested',
   );
-  const harm = exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working';
   const failures = [
-    bugs.length > 0 &&
-      `${bugs.some(({ mistakes }) => mistakes.some(isDataBug)) ? 'Your data can go wrong: the application' : `Your lock ${harm}: it`} has ${plural(bugCount, 'bug')}`,
+    bugs.length > 0 && bugsInWords(bugs, facts),
     unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
     slow.length > 0 && `Your lock is too slow in ${plural(slow.length, 'run')}`,
     unmet.length > 0 && `Your lock must survive ${list(unmet.map(({ id }) => id))}, and does not`,
   ].filter(Boolean);
   if (failures.length > 0) return { colour: 'red', parts: [failures.join('. ')] };
-  const reservations = reservationsOf(results);
-  if (exitCode === EXIT.asExpected) {
-    const sentences = [`Nothing to fix${isPart ? ' in this part' : ''}`, ...reservations];
-    if (reservations.length === 0 && !isPart)
-      sentences.push(`Your ${facts.data ? 'data' : 'lock'} survives all ${answers.length} questions`);
-    return { colour: 'green', parts: [sentences.join('. ')] };
-  }
+  const ignored = facts.ignored.filter((name) => runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)));
+  const except = ignored.length > 0 ? `, except the ignored ${list(ignored)}` : '';
+  if (exitCode === EXIT.asExpected)
+    return { colour: 'green', parts: [[`No bugs found${isPart ? ' in this part' : ''}${except}`, ...risksInWords(results)].join('. ')] };
   const gap = isIncomplete ? 'not all runs could be made' : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
-  return { colour: 'yellow', parts: [`No full answer: no bug found so far${gap ? `, but ${gap}` : ''}`] };
+  return { colour: 'yellow', parts: [`No full answer${gap ? `: ${gap}` : ''}. No bugs found so far${except}`] };
 };
 
 export const testVerdictOf = (results: TestResults): TestVerdict => {
@@ -171,7 +171,19 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   const codes = [...runs.map(codeOf), ...objections.map(({ exitCode }) => exitCode), ...(isIncomplete ? [EXIT.infrastructure] : [])];
   const exitCode = EXIT_ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
   const pin = exitCode === EXIT.asExpected && pinOf(results);
-  return { exitCode, headline: headlineOf(results, exitCode), objections, sweep: sweepInWords(facts.sweep), ...pin, ...replayOf(results) };
+  return {
+    exitCode,
+    headline: headlineOf(results, exitCode),
+    objections,
+    remedies: remediesOf(runs, facts),
+    untested: untestedInWords(
+      runs.map(({ result }) => result),
+      facts,
+    ),
+    sweep: sweepInWords(facts.sweep),
+    ...pin,
+    ...replayOf(results),
+  };
 };
 
-export const PIN_IN_WORDS = 'To fail when it no longer survives what it survives today, add:';
+export const PIN_IN_WORDS = 'To guard these passes against regressions, add';

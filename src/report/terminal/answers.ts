@@ -1,6 +1,5 @@
 /** The table of questions in the terminal: a row for each, with its answer. */
 import type { Answer, Part } from '../scorecard/answers.ts';
-import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
@@ -9,11 +8,17 @@ import { wrap } from '../text/wrap.ts';
 /** On a narrower terminal, an answer stands below its question. */
 const LEAST_WIDTH = 76;
 
-const signOf = ({ colour }: Answer, style: Style): string =>
+const signOf = ({ colour }: AnswerRow, style: Style): string =>
   ({ red: style.fail, yellow: '!', green: style.pass, grey: style.aside })[colour];
 
+export type AnswerRow = Pick<Answer, 'question' | 'label' | 'colour' | 'parts'>;
+
 /** `noteOn`: a remark that follows the name of a run. */
-export const drawAnswers = ({ table }: Scorecard, style: Style, noteOn: (run: ScoredRun) => string = () => ''): string[] => {
+export const drawAnswers = (
+  table: readonly AnswerRow[],
+  style: Style,
+  { title = 'What if', noteOn = (_: ScoredRun): string => '' } = {},
+): string[] => {
   if (table.length === 0) return [];
   const questionWidth = Math.max(...table.map(({ question }) => question.length));
   const isStacked = style.width < LEAST_WIDTH;
@@ -27,5 +32,5 @@ export const drawAnswers = ({ table }: Scorecard, style: Style, noteOn: (run: Sc
     const text = first.trimStart().replace(label, paint(label));
     return [...(isStacked ? [start + question, indent + text] : [`${start}${padTo(question, questionWidth)}  ${text}`]), ...more];
   });
-  return [` ${style.bold('What if')}`, ...rows];
+  return [...wrap(style.text(title), style.width, ' ').map(style.bold), ...rows];
 };

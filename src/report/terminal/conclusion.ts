@@ -11,6 +11,7 @@ import { renderComparison } from './comparison.ts';
 import { renderFirstCrash } from './crash-output.ts';
 import { headlineLines, renderScorecard, type ScorecardOptions } from './scorecard.ts';
 import { renderSummary } from './summary.ts';
+import { renderTestAnswer } from './test-answer.ts';
 
 const paragraph = (lines: readonly string[]): string => (lines.length === 0 ? '' : `${lines.join('\n')}\n\n`);
 
@@ -20,6 +21,7 @@ export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: 
   const card = scorecardOf(made);
   const style = styleOf(options);
   const crash = renderFirstCrash(runs, style);
+  if (card.test && !scorecardOptions.verbose) return crash + renderTestAnswer(card, card.test, made.test?.ignored ?? [], style);
   if (card.test) return crash + renderScorecard(card, { ...scorecardOptions, occasional: new Set(made.test?.occasional) }, options);
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));
@@ -29,5 +31,5 @@ export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: 
   if (card.lock?.isCustom && !hasTrials)
     return crash + renderScorecard(card, { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial }, options);
   if (runs.length > 0 && runs.every(isCustomLock) && !hasTrials) return `${renderComparison(made, options)}${headline}`;
-  return `${renderSummary(runs, skipped, options)}${paragraph(drawAnswers(card, style))}${headline}`;
+  return `${renderSummary(runs, skipped, options)}${paragraph(drawAnswers(card.table, style))}${headline}`;
 };

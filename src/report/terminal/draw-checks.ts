@@ -8,17 +8,12 @@ import { wrap } from '../text/wrap.ts';
 const FINDINGS_SHOWN = 3;
 const INDENT = '     ';
 
-/** The check had nothing to judge. Only `--verbose` shows more than its name. */
+/** The check had nothing to judge. Only `--verbose` shows it. */
 const hasNothingToShow = ({ verdict, findings }: CheckResult): boolean => verdict === 'info' && findings.length === 0;
 
 export const drawChecks = (checks: readonly CheckResult[], style: Style, { verbose = false } = {}): string[] => {
   const shown = checks.filter((check) => verbose || !hasNothingToShow(check));
-  const quiet = checks.filter((check) => !shown.includes(check)).map(({ name }) => style.text(name));
-  const hint = quiet.length === 0 ? [] : wrap(`nothing to judge: ${quiet.join(', ')} (--verbose)`, style.width - 3, '');
-  return [
-    ...(shown.length === 0 ? [] : drawRows(shown, style)),
-    ...hint.map((line, index) => ` ${index === 0 ? style.dim(style.aside) : ' '} ${style.dim(line)}`),
-  ];
+  return shown.length === 0 ? [] : drawRows(shown, style);
 };
 
 const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {

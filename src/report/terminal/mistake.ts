@@ -2,6 +2,7 @@
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
+import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -30,5 +31,5 @@ export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => [
   ...heading(mistake, style),
   ...(mistake.breach ? drawProof(mistake.breach, style) : []),
   ...(mistake.seen ?? []),
-  ...mistake.advice.flatMap((sentence) => wrap(style.text(sentence), style.width, '   ')),
+  ...mistake.advice.flatMap((sentence) => wrap(`${remedyLabelOf(mistake)}: ${style.text(sentence)}`, style.width, '   ')),
 ];

@@ -7,7 +7,17 @@ import { BatchProgress } from './batch-progress.ts';
 import { Progress } from './progress.ts';
 
 /** A stream that remembers, and a clock that the test sets. */
-const stage = ({ columns = 60, rows = 24, ...options }: { live?: boolean; logsSteps?: boolean; columns?: number; rows?: number } = {}) => {
+const stage = ({
+  columns = 60,
+  rows = 24,
+  ...options
+}: {
+  live?: boolean;
+  logsSteps?: boolean;
+  isBrief?: boolean;
+  columns?: number;
+  rows?: number;
+} = {}) => {
   let now: Millis = 0;
   const written: string[] = [];
   const stream = {
@@ -45,6 +55,16 @@ afterEach(() => {
 });
 
 describe('where there is no terminal', () => {
+  it('keeps a brief log to one line, however long the command takes', () => {
+    const { progress, text, goOn } = stage({ isBrief: true });
+    progress.ofRun('failover').doing('healing');
+    progress.log('a run has ended');
+    progress.detail('a run is repeated');
+    goOn(100_000);
+    progress.say('a bug');
+    expect(text()).toBe('Still testing (--verbose logs each run) ...\na bug\n');
+  });
+
   it('writes nothing for short steps', () => {
     const { progress, text, goOn } = stage();
     const run = progress.ofRun('failover');

@@ -14,6 +14,8 @@ const REFRESH: Millis = 100;
 const LONG_WAIT: Millis = 5_000;
 /** A log is never silent for longer. */
 const LONGEST_SILENCE: Millis = 20_000;
+/** A brief log begins its line of dots after this silence. */
+const BRIEF_SILENCE: Millis = 60_000;
 
 export interface ProgressOptions {
   /** Default: standard error. */
@@ -22,6 +24,8 @@ export interface ProgressOptions {
   readonly live?: boolean;
   /** Whether a log gets a line for every step. Default: only with `REDLOCK_CHAOS_PROGRESS=steps`. */
   readonly logsSteps?: boolean;
+  /** Leaves out details, and gives a log one line of dots in place of its progress. `logsSteps` overrules it. */
+  readonly isBrief?: boolean;
 }
 
 /** A terminal without a size (`docker -t`, `script`) says 0 columns; ora then counts endless lines to clear, and never comes back. */
@@ -47,6 +51,8 @@ export class Progress implements Disposable {
   readonly #stream: NodeJS.WriteStream;
   readonly #live: boolean;
   readonly #logsSteps: boolean;
+  readonly #isBrief: boolean;
+  #hasOpenLine = false;
   #spinner: Ora | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #activities = new Set<Activity>();
@@ -60,6 +66,7 @@ export class Progress implements Disposable {
     this.#stream = stream;
     this.#live = live;
     this.#logsSteps = logsSteps;
+    this.#isBrief = options.isBrief === true && !logsSteps;
     this.#lastOutput = clock.now();
   }
 
@@ -109,14 +116,20 @@ export class Progress implements Disposable {
     this.aside(() => this.#stream.write(`${escapeText(line)}\n`));
   }
 
+  /** As `say`, unless the progress is brief. */
+  detail(line: string): void {
+    if (!this.#isBrief) this.say(line);
+  }
+
   /** Prints a line of progress where lines cannot be redrawn. */
   log(line: string): void {
-    if (!this.#live) this.aside(() => this.#stream.write(`${escapeText(line)}\n`));
+    if (!this.#live && !this.#isBrief) this.aside(() => this.#stream.write(`${escapeText(line)}\n`));
   }
 
   /** Writes something permanent above the spinner. */
   aside(write: () => void): void {
     this.#spinner?.clear();
+    this.#endLine();
     write();
     this.#lastOutput = this.clock.now();
     if (this.#live) this.#update();
@@ -153,11 +166,26 @@ export class Progress implements Disposable {
       this.#timer = undefined;
       this.#spinner?.stop();
       this.#spinner = undefined;
+      this.#endLine();
       return;
     }
     this.#timer ??= setInterval(() => this.#update(), REFRESH).unref();
     if (this.#live) this.#draw();
+    else if (this.#isBrief) this.#addDot();
     else this.#breakSilence();
+  }
+
+  /** Some CI servers end a job that prints nothing. */
+  #addDot(): void {
+    if (this.#since(this.#lastOutput) < (this.#hasOpenLine ? LONGEST_SILENCE : BRIEF_SILENCE)) return;
+    this.#stream.write(this.#hasOpenLine ? '.' : 'Still testing (--verbose logs each run) .');
+    this.#hasOpenLine = true;
+    this.#lastOutput = this.clock.now();
+  }
+
+  #endLine(): void {
+    if (this.#hasOpenLine) this.#stream.write('\n');
+    this.#hasOpenLine = false;
   }
 
   #draw(): void {

@@ -36,7 +36,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
   const lapses = ['long-work', 'latency'].map((scenario) => ({ ...lapse, scenario }));
   expect(renderScorecard(scorecardOf({ runs: [SAFE, OPEN, OF_ITS_KIND, ...lapses, ...bugs], skipped }), {}, PLAIN)).toMatchInlineSnapshot(`
     "
-     Your lock: python worker.py   on Sentinel, wanted by processes c1, c2, ...
+     Your lock: python worker.py   on Sentinel, with workers c1, c2, ...
 
      Your lock is not safe: a bug shows in 2 of 7 runs, and 1 run proved nothing
 
@@ -47,11 +47,11 @@ it('begins with what is wrong with this lock, and what to change', () => {
          3.00 s  redis-1       orders expires
          3.05 s  c2 → redis-1  SET orders c2-91be NX PX 3000  OK
          3.51 s  c1 → redis-1  DEL orders                     1, and the key was c2's
-       Compare and delete in one request: a script, or DELEX … IFEQ.
+       To fix: Compare and delete in one request: a script, or DELEX … IFEQ.
 
-     Precautions it does not take
+     Missing precautions
      ! It does not renew its lease, so longer work loses the lock           long-work, latency
-       Renew the lease.
+       To be safer: Renew the lease.
 
      Nothing was proved here
      ? latency  INCONCLUSIVE  The lock was never wanted by two at once.
@@ -63,7 +63,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
      – the holder is cut off        not tested: needs --on single
      ✗ a request is slow or lost    bug: a holder's key is removed or changed in
                                     delayed-release; missing precaution: holders overlap in
-                                    latency (1 without proof, 1 skipped)
+                                    latency. No proof: latency. Skipped: even-quorum
      – a server restarts            not tested: needs --on single
      ! the servers fail over        limit: holders overlap in split-brain
      – a clock jumps                not tested: needs --on single

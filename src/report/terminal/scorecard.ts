@@ -1,17 +1,16 @@
 /** The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the table of questions. */
+
 import { basename } from 'node:path';
-import type { TestStatus } from '../outcome/test-status.ts';
 import type { SkippedRun } from '../report.ts';
-import { type Entry, scenariosOf } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
-import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { PIN_IN_WORDS, type TestVerdict } from '../scorecard/test-verdict.ts';
-import { padTo, widthOf } from '../text/columns.ts';
+import { widthOf } from '../text/columns.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawAnswers } from './answers.ts';
-import { drawMistake } from './mistake.ts';
+import { drawGroup, isByChance } from './group.ts';
+import { offerLines, offersOnBugs } from './test-answer.ts';
 
 export interface ScorecardOptions {
   /** Also explains the runs that need no action. */
@@ -38,9 +37,9 @@ export const renderScorecard = (
   const sections = [
     card.lock ? subjectLines(card, style) : [],
     test ? [] : headlineLines(card, style),
-    ...groups.filter(isExplained).map((group) => explainedGroup(group, { occasional, verbose }, style)),
+    ...groups.filter(isExplained).map((group) => drawGroup(group, { occasional, verbose }, style)),
     [
-      ...drawAnswers(card, style, (run) => (isByChance(run, occasional) ? ' (varies between runs)' : '')),
+      ...drawAnswers(card.table, style, { noteOn: (run) => (isByChance(run, occasional) ? ' (varies between runs)' : '') }),
       ...(verbose ? [] : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
     ],
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
@@ -60,24 +59,14 @@ export const renderScorecard = (
   return `\n${sections.flatMap((lines) => (lines.length > 0 ? [lines.join('\n')] : [])).join('\n\n')}\n\n`;
 };
 
-/** It stands last, where the terminal still shows it. Options are never wrapped, so that they can be copied. */
-const answerOfTest = (card: Scorecard, { pin, replay }: TestVerdict, style: Style): string[][] => {
-  const bugs = card.groups.find(({ name }) => name === 'bugs')?.runs ?? [];
-  const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
-  const offer = (text: string, option: string): string[] => [...wrap(text, style.width, ' '), `   ${style.bold(style.text(option))}`];
-  // No other answer can follow this one.
-  names.delete('data:in-turn');
-  const hasNewBug = names.size > 0 && bugs.some(({ status }) => status !== 'passed');
-  return [
-    pin === undefined ? [] : offer(PIN_IN_WORDS, pin),
-    replay === undefined ? [] : offer('To repeat only this trial, as after a fix:', replay),
-    hasNewBug ? offer('If you cannot fix a bug yet, this lets the test pass:', `--ignore ${[...names].join(',')}`) : [],
-    [...headlineLines(card, style), ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' '))],
-  ];
-};
+/** It stands last, where the terminal still shows it. */
+const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
+  [...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)), ...offersOnBugs(card, test, style)],
+  [...headlineLines(card, style), ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' '))],
+];
 
 const subjectLines = ({ lock, servers }: Scorecard, style: Style): string[] => {
-  const [name, where] = [`Your lock: ${style.text(lock?.shortName ?? '')}`, `on ${servers}, wanted by processes c1, c2, ...`];
+  const [name, where] = [`Your lock: ${style.text(lock?.shortName ?? '')}`, `on ${servers}, with workers c1, c2, ...`];
   const fits = widthOf(` ${name}   ${where}`) <= style.width;
   return fits ? [` ${style.bold(name)}   ${style.dim(where)}`] : [` ${style.bold(name)}`, ` ${style.dim(where)}`];
 };
@@ -87,50 +76,12 @@ export const headlineLines = ({ headline, scope }: Scorecard, style: Style): str
   ...scope.witness.flatMap((text) => wrap(text, style.width, ' ')),
 ];
 
-/** A mistake of the lock itself is not down to chance, and a run without an answer shows nothing. */
-const isByChance = ({ result: { scenario, verdict, mistakes = [] } }: ScoredRun, occasional: ReadonlySet<string>): boolean =>
-  occasional.has(scenario) && mistakes.length === 0 && (verdict === 'holds' || verdict === 'violated');
-
 const footnotes = ({ groups, skipped }: Scorecard): string[] => [
   ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit'))
     ? ['A limit is no sign of a bug in your code: even a correct lock of this kind can fail there.']
     : []),
   ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction) ? ['--verbose explains each run and each skip.'] : []),
 ];
-
-const meaningLines = ({ meaning }: Group, style: Style): string[] =>
-  meaning === undefined ? [] : wrap(meaning, style.width, '   ').map(style.dim);
-
-const SIGNS = { failed: 'fail', error: 'unsure', passed: 'pass' } as const satisfies Readonly<Record<TestStatus, keyof Style>>;
-
-const explainedGroup = (
-  group: Group,
-  { occasional, verbose }: { occasional: ReadonlySet<string>; verbose: boolean },
-  style: Style,
-): string[] => {
-  const { title, entries, runs } = group;
-  const widest = (text: (run: ScoredRun) => string): number => runs.reduce((width, run) => Math.max(width, widthOf(text(run))), 0);
-  const [scenarioWidth, wordWidth] = [widest(({ result }) => style.text(result.scenario)), widest(({ word }) => word)];
-  const row = (run: ScoredRun, sign: string): string[] => {
-    const { result, word, colour } = run;
-    const why = isByChance(run, occasional) ? `${run.why} A lock of this kind fails here only in some runs.` : run.why;
-    const [first = '', ...more] = wrap(style.text(why), style.width, ' '.repeat(3 + scenarioWidth + 2 + wordWidth + 2));
-    const columns = `${padTo(style.text(result.scenario), scenarioWidth)}  ${style[colour](padTo(word, wordWidth))}`;
-    return [` ${sign} ${columns}  ${first.trimStart()}`, ...more];
-  };
-  const entryLines = ({ mistake, runs: members }: Entry): string[] => {
-    if (!mistake) return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
-    // A proof or a precaution says what happened. Otherwise each run does.
-    const isNamed = mistake.breach !== undefined || mistake.kind === 'precaution';
-    const seen = verbose || !isNamed ? members.flatMap((run) => row(run, ' ')) : [];
-    return drawMistake({ ...mistake, seen, ...(isNamed && { scenarios: scenariosOf(mistake.shownBy) }) }, style);
-  };
-  return [
-    ` ${style.bold(style.text(title))}`,
-    ...meaningLines(group, style),
-    ...entries.flatMap((entry, index) => [...(index > 0 ? [''] : []), ...entryLines(entry)]),
-  ];
-};
 
 /** A baseline would accept the lock's own failures too, so it is offered only when none is left. */
 const hasOnlyLimits = (groups: readonly Group[]): boolean =>

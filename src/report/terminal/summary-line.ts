@@ -2,7 +2,14 @@
 import { duration } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { TrialSummary } from '../outcome/trials.ts';
-import { ACCEPTING, isKnownBroken, VERDICT_COLOURS, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
+import {
+  ACCEPTING,
+  expectedOutcomeInWords,
+  isKnownBroken,
+  VERDICT_COLOURS,
+  type VerdictWord,
+  verdictWord,
+} from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
 import type { SkippedRun } from '../report.ts';
 import type { Style } from '../text/style.ts';
@@ -48,8 +55,8 @@ const tickColour = (runs: readonly RunResult[]): 'green' | 'yellow' =>
 
 const expectedInWords = ({ expected, asExpected, count }: TrialSummary, runs: readonly RunResult[]): string => {
   const reason = runs.find(({ accepted }) => accepted !== undefined)?.accepted;
-  if (asExpected === count) return `yes (${reason === undefined ? expected : `accepted: ${reason}`})`;
-  return runs.some(isKnownBroken) ? `no, but it is known to be broken (accept it by ${ACCEPTING})` : `no (should be: ${expected})`;
+  if (asExpected === count) return reason === undefined ? [...new Set(runs.map(expectedOutcomeInWords))].join('; ') : `accepted: ${reason}`;
+  return runs.some(isKnownBroken) ? `broken on purpose (accept that with ${ACCEPTING})` : `unexpected (should be: ${expected})`;
 };
 
 /** `NOT SAFE`, or `NOT SAFE 9, SAFE 1` where trials differ. Words that do not fit beside each other stand in lines of their own. */

@@ -11,9 +11,9 @@ it('tells of each run, each skipped one, and how long they took', () => {
   expect(renderSummary([result(), UNEXPECTED], [SKIPPED], PLAIN)).toMatchInlineSnapshot(`
     "
      SUMMARY
-       scenario  lock      verdict        time  as expected
-     ✓ failover  sentinel  KNOWN UNSAFE  8.1 s  yes (violated:mutual-exclusion:split-brain)
-     ✗ failover  redlock   INCONCLUSIVE  8.1 s  no (should be: holds)
+       scenario  lock      verdict        time  what happened
+     ✓ failover  sentinel  KNOWN UNSAFE  8.1 s  holders overlap: a weakness of locks on Sentinel
+     ✗ failover  redlock   INCONCLUSIVE  8.1 s  unexpected (should be: holds)
      – failover  single    skipped              failover tells no story of single: there is nothing to
                                                 fail over to
 
@@ -27,8 +27,8 @@ it('says where no harm was done, and where a lock could only fail', () => {
   const fenced = result({ lock: 'etcd', checks: [check('fencing'), check('ledger', { fencedOff: 1 })] });
   const broken = result({ lock: 'always-granted', expected: 'holds', asExpected: false });
   const text = renderSummary([fenced, broken], [], PLAIN).replaceAll(/\s+/g, ' ');
-  expect(text).toContain('DATA SAFE 8.1 s yes (violated:mutual-exclusion:split-brain)');
-  expect(text).toContain('no, but it is known to be broken (accept it by --expect violated)');
+  expect(text).toMatch(/DATA SAFE 8.1 s .*, but no update is lost/);
+  expect(text).toContain('broken on purpose (accept that with --expect violated)');
 });
 
 it('tells once why locks of a scenario were skipped', () => {
@@ -51,7 +51,7 @@ it.each([60, 70, 100])('keeps to %i columns and loses no word', (width) => {
     const text = renderSummary(runs, [SKIPPED], { ...PLAIN, width });
     for (const line of text.split('\n')) expect(widthOf(line), line).toBeLessThanOrEqual(width);
     expect(text.replaceAll(/\s+/g, ' ')).toContain('nothing to fail over to');
-    expect(text.replaceAll(/\s+/g, '')).toContain('violated:mutual-exclusion:split-brain');
+    expect(text.replaceAll(/\s+/g, '')).toContain('holdersoverlap:aweaknessoflocksonSentinel');
   }
 });
 
@@ -70,13 +70,13 @@ it('tells all trials of a scenario and lock in one row, wherever they stand', ()
   expect(renderSummary(runs, [SKIPPED], PLAIN)).toMatchInlineSnapshot(`
     "
      SUMMARY
-       scenario  lock            verdict                 trials  median
-     ✗ failover  sentinel        KNOWN UNSAFE 2, SAFE 1  2 of 3   8.1 s
-         as expected: no (should be: violated:mutual-exclusion:split-brain); violated 2 of 3
-     ✓ failover  always-granted  KNOWN UNSAFE            3 of 3   8.1 s
-         as expected: yes (violated:mutual-exclusion:split-brain); violated 3 of 3
-     ✓ baseline  redlock         SAFE                    1 of 1   8.1 s
-         as expected: yes (holds)
+       scenario  lock            verdict                 expected  median
+     ✗ failover  sentinel        KNOWN UNSAFE 2, SAFE 1  2 of 3     8.1 s
+         unexpected (should be: violated:mutual-exclusion:split-brain); violated 2 of 3
+     ✓ failover  always-granted  KNOWN UNSAFE            3 of 3     8.1 s
+         broken on purpose, and caught; violated 3 of 3
+     ✓ baseline  redlock         SAFE                    1 of 1     8.1 s
+         the lock held
      – failover  single          skipped
          failover tells no story of single: there is nothing to fail over to
 
@@ -87,7 +87,9 @@ it('tells all trials of a scenario and lock in one row, wherever they stand', ()
 it('counts an even number of trials, and one that failed by everything, as they are', () => {
   const took = (took: number, more: Parameters<typeof result>[0] = {}) =>
     result({ phases: [{ name: 'workload', ok: true, summary: '', took }], ...more });
-  expect(renderSummary([took(4_000), took(1_000), took(2_000), took(40_000)], [], PLAIN)).toMatch(/KNOWN UNSAFE +4 of 4 +3\.0 s +yes/);
+  expect(renderSummary([took(4_000), took(1_000), took(2_000), took(40_000)], [], PLAIN)).toMatch(
+    /KNOWN UNSAFE +4 of 4 +3\.0 s +holders overlap/,
+  );
   const others = (['inconclusive', 'unavailable', 'unknown', 'holds'] as const).map((verdict) => took(1, { verdict, asExpected: false }));
   const text = renderSummary([...others, took(1), took(1)], [], { ...PLAIN, width: 60, color: true });
   for (const words of ['KNOWN UNSAFE', 'INCONCLUSIVE', 'UNAVAILABLE', 'UNKNOWN', 'SAFE']) expect(text).toContain(words);

@@ -46,9 +46,12 @@ export const renderSummary = (results: readonly RunResult[], skipped: readonly S
     const rows = Array.from({ length: Math.max(1, line.verdict.lines.length, remark.length) }, (_, at) =>
       `${at === 0 ? ` ${line.sign} ` : ' '.repeat(SIGN)}${row([...cells.map((cell) => cell(at)), remark[at] ?? ''])}`.trimEnd(),
     );
-    return below ? [...rows, ...wrap(line.trials === '' ? line.remark : `as expected: ${line.remark}`, style.width, '     ')] : rows;
+    return below ? [...rows, ...wrap(line.remark, style.width, '     ')] : rows;
   });
-  const headings = row([...columns.map(({ heading, pad }, index) => pad(heading, widths[index] ?? 0)), ...(below ? [] : ['as expected'])]);
+  const headings = row([
+    ...columns.map(({ heading, pad }, index) => pad(heading, widths[index] ?? 0)),
+    ...(below ? [] : ['what happened']),
+  ]);
   return `\n ${style.bold('SUMMARY')}\n   ${style.dim(headings)}\n${table.join('\n')}\n\n`;
 };
 
@@ -69,7 +72,7 @@ const plain = (text: string): TableCell => ({ lines: [text] });
 const columnsOf = (lines: readonly SummaryRow[], repeated: boolean, style: Style): Column[] => {
   const fixedColumns: Column[] = [
     { heading: 'verdict', cell: ({ verdict }) => verdict, pad: padTo },
-    ...(repeated ? [{ heading: 'trials', cell: ({ trials }: SummaryRow) => plain(trials), pad: padTo }] : []),
+    ...(repeated ? [{ heading: 'expected', cell: ({ trials }: SummaryRow) => plain(trials), pad: padTo }] : []),
     { heading: repeated ? 'median' : 'time', cell: ({ time }) => plain(time), pad: padLeft },
   ];
   const fixedWidth = SIGN + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, lines), 0) + GAP;

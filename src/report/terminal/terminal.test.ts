@@ -95,7 +95,6 @@ describe('the report of a failover', () => {
        ✓ grant             least time left                    5.93 s
        ✓ liveness          from promotion to its first grant  0.1 s
        ✓ coverage          faults that met a live lock        2 of 2
-       – nothing to judge: lost-signal (--verbose)
 
        WHY
          c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to 6.70 s.
@@ -146,7 +145,6 @@ describe('the report of a failover', () => {
        v liveness          from promotion to its first grant:
                            0.1 s
        v coverage          faults that met a live lock: 2 of 2
-       - nothing to judge: lost-signal (--verbose)
 
        WHY
          c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to
@@ -183,8 +181,8 @@ describe('the report of a failover', () => {
     expect(line('overlap').lastIndexOf('!') - zero).toBe(50);
   });
 
-  it('only names what found nothing to judge', () => {
-    expect(render(failover())).toContain('\n – nothing to judge: lost-signal (--verbose)\n');
+  it('leaves out the checks that had nothing to judge', () => {
+    expect(render(failover())).not.toContain('lost-signal');
     expect(render(failover(), {}, { verbose: true })).not.toContain('nothing to judge');
   });
 

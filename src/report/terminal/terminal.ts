@@ -10,7 +10,7 @@ import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS } from '../outcome
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import { hitsLimit, isKnownBroken, VERDICT_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
-import { isDataBug } from '../scorecard/data-answers.ts';
+import { isApplicationBug } from '../scorecard/data-answers.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
@@ -99,8 +99,8 @@ const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const mistakes = mistakesOf(result).filter(({ advice, breach }) => (isCustom ? advice !== undefined : breach !== undefined));
   const title =
     mistakes[0]?.kind === 'precaution'
-      ? 'PRECAUTIONS IT DOES NOT TAKE'
-      : `BUGS IN ${isCustom ? 'YOUR' : 'THIS'} ${mistakes.some(isDataBug) ? 'APPLICATION' : 'LOCK'}`;
+      ? 'MISSING PRECAUTIONS'
+      : `BUGS IN ${isCustom ? 'YOUR' : 'THIS'} ${mistakes.some(isApplicationBug) ? 'APPLICATION' : 'LOCK'}`;
   const lines = mistakes.flatMap((mistake) => drawMistake({ ...mistake, advice: [mistake.advice ?? []].flat() }, style));
   return titled(title, lines, style);
 };

@@ -30,7 +30,7 @@ export const bandwidth = defineFault({
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), keyServers: true, abilities: ['redis'] }),
   aim: ({ rate, ...spec }, context) =>
-    aimAtLinks(context, spec, `limit to ${rate} KB/s (${spec.direction})`, async ({ link, node, probe, floor }) => {
+    aimAtLinks(context, spec, `allow ${rate} KB/s for`, async ({ link, node, probe, floor }) => {
       const { clock } = context;
       const bytes = rate * PAYLOAD;
       if (!probe.echo) throw new UsageError(`bandwidth: ${node.name} sends nothing back that is large enough to show it`);

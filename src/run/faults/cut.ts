@@ -14,7 +14,7 @@ export const cut = defineFault({
   needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: spec.direction === 'both' ? [] : ['protocol'] }),
   aim: async (spec, context) => ({
     direction: spec.direction,
-    ...(await aimAtLinks(context, spec, `cut (${spec.direction})`, async (probed) => {
+    ...(await aimAtLinks(context, spec, 'cut', async (probed) => {
       const seeArrival = await prepareArrival(probed);
       /** A command over a connection from before the fault must stay unanswered, and must arrive only if the upstream direction is open. */
       const prove = async (): Promise<Proof> => {

@@ -28,7 +28,7 @@ export const holdReplies = defineFault({
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), abilities: ['protocol'] }),
   aim: (spec, context) =>
-    aimAtLinks(context, spec, 'hold replies to', async (probed) => {
+    aimAtLinks(context, spec, 'hold replies on', async (probed) => {
       const seeArrival = await prepareArrival(probed);
       const toxic: Toxic = {
         name: 'hold-replies',

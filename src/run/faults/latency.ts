@@ -54,7 +54,7 @@ export const latency = defineFault({
   parameters,
   needs: linkNeeds,
   aim: (spec, context) =>
-    aimAtLinks(context, spec, `delay ${spec.latency} ms${spec.jitter > 0 ? ` ± ${spec.jitter} ms` : ''} (${spec.direction})`, (probed) =>
+    aimAtLinks(context, spec, `add ${spec.latency} ms${spec.jitter > 0 ? ` ± ${spec.jitter} ms` : ''} of delay to`, (probed) =>
       slowDown(probed, spec, context),
     ),
 });

@@ -39,10 +39,16 @@ const linksFrom = (context: FaultContext, from: NodeSelector): ((link: Link) => 
   return (link) => names.includes(link.from);
 };
 
+const TRAFFIC = {
+  both: (clients: string, servers: string) => `the link from ${clients} to ${servers}`,
+  upstream: (clients: string, servers: string) => `requests from ${clients} to ${servers}`,
+  downstream: (clients: string, servers: string) => `replies from ${servers} to ${clients}`,
+};
+
 /** @throws UsageError if contenders have no such link, InfrastructureError if one is blocked already */
 export const aimAtLinks = async (
   context: FaultContext,
-  { nodes, from }: LinkParameters,
+  { nodes, from, direction = 'both' }: LinkParameters & { readonly direction?: keyof typeof TRAFFIC },
   verb: string,
   actions: (link: ProbedLink) => LinkFaultActions | Promise<LinkFaultActions>,
 ): Promise<AimedFault> => {
@@ -54,7 +60,7 @@ export const aimAtLinks = async (
   if (links.length === 0) throw new UsageError(`${String(from)} have no link to ${found.map(({ name }) => name).join(', ')}`);
   const faults = links.map(({ link, node }) => linkFault(context, link, node, actions));
   const sources = from === 'contenders' ? 'contenders' : [...new Set(links.map(({ link }) => link.from))].join(', ');
-  return combineFaults(await Promise.all(faults), `${verb} ${sources} > ${list(found.map(({ name }) => name))}`);
+  return combineFaults(await Promise.all(faults), `${verb} ${TRAFFIC[direction](sources, list(found.map(({ name }) => name)))}`);
 };
 
 const linkFault = async (

@@ -16,7 +16,7 @@ export const refuse = defineFault({
   parameters,
   needs: linkNeeds,
   aim: (spec, context) =>
-    aimAtLinks(context, spec, 'refuse', ({ link, node, probe, silence }) => ({
+    aimAtLinks(context, spec, 'refuse connections on', ({ link, node, probe, silence }) => ({
       ...closeLink(context, link),
       async prove(): Promise<Proof> {
         // If the link were open, the probe would have connected again by then.

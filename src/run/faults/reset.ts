@@ -27,7 +27,7 @@ export const reset = defineFault({
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), abilities: ['protocol'] }),
   aim: (spec, context) =>
-    aimAtLinks(context, spec, `reset (${spec.direction})`, async ({ link, node, probe }) => {
+    aimAtLinks(context, spec, 'reset', async ({ link, node, probe }) => {
       const { server } = node;
       const probeId = await probe.id?.();
       const before = (await server.connections?.()) ?? [];

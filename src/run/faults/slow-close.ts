@@ -35,7 +35,7 @@ export const slowClose = defineFault({
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: ['redis'] }),
   aim: (spec, context) =>
-    aimAtLinks(context, spec, `delay the end of connections by ${spec.delay} ms`, async ({ link, floor }) => {
+    aimAtLinks(context, spec, `delay the end of connections by ${spec.delay} ms on`, async ({ link, floor }) => {
       const { clock } = context;
       const close = (): Promise<Millis> => closing(link.address, clock, spec.delay + SLACK);
       const usual = await usualTimes(clock, close);

@@ -87,7 +87,7 @@ export class ThresholdsCheck implements Checker {
       name: this.name,
       verdict,
       measured: {
-        what: p50 === null || p99 === null ? 'nobody wanted the lock' : `wait p50 ${duration(p50)}, p99 ${duration(p99)}`,
+        what: p50 === null || p99 === null ? 'no wait was measured' : `wait p50 ${duration(p50)}, p99 ${duration(p99)}`,
         value: limitsInWords({ limits: limits.length, met, missed }),
       },
       values,

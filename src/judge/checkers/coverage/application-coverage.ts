@@ -10,7 +10,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import type { Turn } from '../../../history/turns.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
-import { span } from '../../../model/phrases.ts';
+import { keyInProse, span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
@@ -103,7 +103,7 @@ export class ApplicationCoverage implements CoverageRule {
     if (own.some(({ kind }) => effectsOf(kind).killsContender))
       return hasFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold)
         ? undefined
-        : `No other copy took over ${hold.key}, although other work went on.`;
+        : `No other copy took over ${keyInProse(hold.key)}, although other work went on.`;
     const tested = { hold, successors, during, own };
     // If rivals ask seldom, another run would end alike. It passes, and `leftFirst` keeps it from answering its question.
     if (this.#hasLeftFirst(hold) && this.#interval < renewalInterval(this.#run.lock.session ?? 0))

@@ -1,6 +1,6 @@
 /** Describes an overlap in one sentence, for its finding. */
 import type { Hold } from '../../../history/holds.ts';
-import { list, span } from '../../../model/phrases.ts';
+import { keyInProse, list, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Crowd, OverlapKind } from './overlapping-holds.ts';
 
@@ -31,7 +31,7 @@ export const pairInWords = (kind: OverlapKind | 'unfinished', earlier: Hold, lat
     kind === 'split-brain' && !earlier.grant && !later.grant
       ? ''
       : `: ${isLeaving ? 'one of them had left, or was about to' : intruder ? `${intruder.contender} had no key of its own` : (endless ?? MEANING[kind])}`;
-  return `${list([earlier, later].map((hold) => nameOf(hold, earlier.shared || later.shared)))} were both inside ${earlier.key}${forSpan(from, to)}${meaning}.`;
+  return `${list([earlier, later].map((hold) => nameOf(hold, earlier.shared || later.shared)))} were both inside ${keyInProse(earlier.key)}${forSpan(from, to)}${meaning}.`;
 };
 
 export const forSpan = (from: Nanos, to: Nanos): string => (to > from ? ` for ${span(from, to)}` : ' at once');
@@ -40,4 +40,4 @@ const nameOf = ({ contender, shared }: Hold, hasReader = false): string =>
   hasReader ? `${contender} (${shared ? 'reading' : 'writing'})` : contender;
 
 export const crowdInWords = ({ permits, pairs }: Crowd, { key, contender }: Hold): string =>
-  `${contender} entered ${key} while ${list(pairs.map(({ inside }) => inside.contender))} were inside, and it has ${permits} permits.`;
+  `${contender} entered ${keyInProse(key)} while ${list(pairs.map(({ inside }) => inside.contender))} were inside, and it has ${permits} permits.`;

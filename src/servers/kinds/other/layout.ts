@@ -7,7 +7,7 @@ export const other = defineLayout({
   },
   arrangements: {
     other: {
-      words: 'a server of another kind',
+      words: 'your server',
       roles: ['other'],
       abilities: ['erasure', 'sole-server', 'connection-locks'],
       grants: 'one',
