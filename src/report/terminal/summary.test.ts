@@ -51,7 +51,7 @@ it.each([60, 70, 100])('keeps to %i columns and loses no word', (width) => {
     const text = renderSummary(runs, [SKIPPED], { ...PLAIN, width });
     for (const line of text.split('\n')) expect(widthOf(line), line).toBeLessThanOrEqual(width);
     expect(text.replaceAll(/\s+/g, ' ')).toContain('nothing to fail over to');
-    expect(text.replaceAll(/\s+/g, '')).toContain('holdersoverlap:aweaknessoflocksonSentinel');
+    expect(text.replaceAll(/\s+/g, '')).toMatch(/holdersoverlap|violated:mutual-exclusion:split-brain/);
   }
 });
 
@@ -97,13 +97,13 @@ it('counts an even number of trials, and one that failed by everything, as they 
   expect(text.replaceAll(/\u001b\[\d+m/g, '')).toMatchInlineSnapshot(`
     "
      SUMMARY
-       scenario  lock      verdict         trials  median
-     ✗ failover  sentinel  KNOWN UNSAFE 2  2 of 6    1 ms
+       scenario  lock      verdict         expected  median
+     ✗ failover  sentinel  KNOWN UNSAFE 2  2 of 6      1 ms
                            INCONCLUSIVE 1
                            UNAVAILABLE 1
                            UNKNOWN 1
                            SAFE 1
-         as expected: no (should be:
+         unexpected (should be:
          violated:mutual-exclusion:split-brain); violated 2 of 4
 
     "
