@@ -1,7 +1,7 @@
 /** The sentences below the headline of `test`: what to do about the results that are no bugs, and what the table of questions leaves out. */
 
 import { PRECAUTIONS } from '../../model/failures.ts';
-import { plural } from '../../model/phrases.ts';
+import { duration, plural } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { hasUncheckedData } from './data-answers.ts';
@@ -36,6 +36,7 @@ export const untestedInWords = (runs: readonly RunResult[], { data, sweep: { ski
   const gaps = [
     !data && hasUncheckedData(runs) && 'your data (add --verify-sql or --verify)',
     data?.requests === 0 && 'two calls at once (add --load)',
+    data?.claimKeptFor !== undefined && `a claim that expires after more than ${duration(data.claimKeptFor)} (state it with --ttl)`,
     !data?.requests && runs.some(({ witness }) => witness === 'requests') && 'the work itself (let it call $WORK_URL/KEY)',
     runs.some(({ lockNotFound }) => lockNotFound) && 'releases and renewals (the lock was not found on the servers)',
     skipped !== undefined && (data?.withoutLock === undefined ? 'a fault at each request' : 'the lock itself'),
