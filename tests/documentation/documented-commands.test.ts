@@ -149,6 +149,8 @@ it.each(COMMANDS)('%s', async (documented) => {
   const [command, language = ''] = words;
   if (command === 'init') for (const file of STARTERS[language]?.files ?? []) rmSync(file, { force: true });
   await main([process.execPath, 'redlock-chaos', ...words], SCENARIOS);
+  // The next command may be from another page, and must not inherit a starter's options.
+  rmSync('redlock-chaos.yaml', { force: true });
   // 1: it has found what it looks for.
   if (process.exitCode !== 0 && process.exitCode !== 1) expect(stderr).toMatch(MISSING);
 });

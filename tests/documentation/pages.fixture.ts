@@ -41,7 +41,7 @@ const stringsIn = (value: unknown): string[] => {
 
 /** Wherever a page tells somebody to type it: in its examples, in the jobs that are there to copy, and in sentences. Without comments. */
 export const commandsIn = ({ path, text }: Page): string[] => {
-  const typed = [...examplesIn(path, ''), ...examplesIn(path, 'sh')].flatMap((example) => example.split('\n'));
+  const typed = [...examplesIn(path, ''), ...examplesIn(path, 'sh')].flatMap((example) => example.replaceAll('\\\n', '').split('\n'));
   const jobs = examplesIn(path, 'yaml').flatMap((example) => stringsIn(parse(example)));
   const inSentences = [...text.matchAll(/`(npx redlock-chaos [^`]+)`/g)].map(([, command = '']) => command);
   return [...typed, ...jobs, ...inSentences].flatMap((line) => /^(?:\S+=\S+ )?npx redlock-chaos [^#]+/.exec(line)?.[0].trim() ?? []);
