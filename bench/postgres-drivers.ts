@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { HistoryEvent } from '../src/model/event.ts';
-import { shortened, withoutValues } from '../src/servers/kinds/postgresql/tap/statement.ts';
+import { shortenedSql, withoutValues } from '../src/servers/kinds/postgresql/tap/statement.ts';
 import { withTappedPostgres } from '../src/servers/kinds/postgresql/tap/tapped-postgres.fixture.ts';
 import { composePath } from '../src/servers/runtime/package-root.ts';
 import { buildWorker } from './harness/build-worker.ts';
@@ -36,7 +36,7 @@ const loggedIn = (file: string): string[] => {
     .filter(({ pid }) => pid === session)
     .flatMap(({ message, error_severity: severity, state_code: code = '' }) => {
       const sql = /^(?:statement|execute [^:]+): (.*)/s.exec(message)?.[1];
-      return severity === 'ERROR' ? code : sql === undefined ? [] : shortened(withoutValues(sql));
+      return severity === 'ERROR' ? code : sql === undefined ? [] : shortenedSql(withoutValues(sql));
     });
 };
 

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { expect, it } from 'vitest';
-import { jobsOf, withDefaults } from './run-flags.ts';
+import { concurrencyOf, withDefaults } from './run-flags.ts';
 
 it.each([
   [{}, 7, 8],
@@ -8,11 +8,14 @@ it.each([
   [{ jobs: 2 }, 7, 2],
   [{ infra: 'external' }, 7, 1],
 ] as const)('with %j and %i runs that wait for a long lease, makes %i at once', (flags, waiting, jobs) => {
-  expect(jobsOf(withDefaults(flags))('docker', waiting)).toMatchObject({ least: jobs, usual: jobs, most: jobs });
+  expect(concurrencyOf(withDefaults(flags))('docker', waiting)).toMatchObject({ least: jobs, usual: jobs, most: jobs });
 });
 
 it('leaves it to the load how many local runs go on at once, unless --jobs says it', () => {
   const processors = availableParallelism();
-  expect(jobsOf(withDefaults({}))('local')).toMatchObject({ least: Math.min(2 * processors, 12), most: Math.min(6 * processors, 12) });
-  expect(jobsOf(withDefaults({ jobs: 20 }))('local')).toEqual({ least: 20, usual: 20, most: 20, whileIdle: 20 });
+  expect(concurrencyOf(withDefaults({}))('local')).toMatchObject({
+    least: Math.min(2 * processors, 12),
+    most: Math.min(6 * processors, 12),
+  });
+  expect(concurrencyOf(withDefaults({ jobs: 20 }))('local')).toEqual({ least: 20, usual: 20, most: 20, whileIdle: 20 });
 });

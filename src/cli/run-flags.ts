@@ -141,7 +141,7 @@ const MOST_WAITING_JOBS = 12;
  * the others. External servers are shared, so runs there are made one by one.
  * @throws UsageError
  */
-export const jobsOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
+export const concurrencyOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {

@@ -19,7 +19,7 @@ export interface FaultSpan {
   readonly targets: readonly string[];
   /** How long it was to last, if the story says so. */
   readonly meantFor: Millis | undefined;
-  /** Of a cut. */
+  /** Only a cut has a direction. */
   readonly direction: EventOf<'fault'>['direction'];
   /** From here on the fault may act. */
   readonly injectAt: Nanos;

@@ -85,14 +85,14 @@ export const lastRenewalOf = (hold: Hold, before: Nanos, run: KeyRecord): Nanos 
 export const tokenOf = ({ grant, snapshots }: Hold): string | undefined =>
   grant ? grant.token || undefined : snapshots.flatMap(({ nodes }) => Object.values(nodes)).find(isStored)?.value;
 
-export interface Sighting {
+export interface KeySighting {
   readonly at: Nanos;
   /** When the key was due to expire. Undefined for the key of a session, whose end no server predicts. */
   readonly expiry: Nanos | undefined;
 }
 
 /** The last snapshot that showed the holder's key. */
-export const lastSightingOf = (hold: Hold): Sighting | undefined => {
+export const lastSightingOf = (hold: Hold): KeySighting | undefined => {
   const token = tokenOf(hold);
   const snapshot = hold.snapshots.findLast((one) => keysWith(one, token).length > 0);
   if (!snapshot) return undefined;

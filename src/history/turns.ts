@@ -17,9 +17,9 @@ export interface Turn {
   readonly key: string;
   /** Its program has reported only the hold, and inferred/ has supplied the rest. `key` is then the key on the servers. */
   readonly isInferred?: true;
-  /** Of an inferred turn: from when its copy may have been busy under the lock. */
+  /** The earliest time at which the copy may have worked under the lock. Only inferred turns have it. */
   readonly grantedAt?: Nanos;
-  /** Of an inferred turn: the request with which it released the lock, or tried to. */
+  /** The request that released the lock, or tried to. Only inferred turns have it. */
   readonly release?: Exchange;
   /** Absent for a hold whose attempt was neither reported nor inferred. */
   readonly asked?: Moment;

@@ -43,7 +43,7 @@ describe('a whole history', () => {
     const judged = await check(new HistoryBuilder().acquireAndEnter('c1').refused('c2').turn('c2').finish());
     expect(judged).toMatchObject({ verdict: 'inconclusive', exitCode: 3, violations: [] });
     expect(judged.doubts).toEqual([expect.stringMatching(/c1 entered in line 4, and no line says that it left or died/)]);
-    // Who is still there at the end has met nobody.
+    // A holder that is still inside at the end has overlapped with no other.
     expect(
       await check(new HistoryBuilder().acquireAndEnter('c1').refused('c2').exitAndRelease('c1').acquireAndEnter('c2').finish()),
     ).toMatchObject({ exitCode: 0 });

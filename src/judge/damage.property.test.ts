@@ -12,7 +12,7 @@ const violations = async (lines: readonly string[]): Promise<Set<string>> => {
   const { checks } = await checkHistory(bytesOf(lines));
   const findings = checks.flatMap(({ verdict, findings }) => (verdict === 'fail' ? findings.filter(({ counts }) => counts) : []));
   const safety = ['mutual-exclusion', 'ledger', 'fencing', 'grant', 'continuity', 'release'];
-  // Of several who had held the lock meanwhile, the first is told.
+  // If several contenders held the lock meanwhile, the finding names the first.
   const concerned = ({ check, contenders }: (typeof findings)[number]) => (check === 'continuity' ? contenders.slice(0, 1) : contenders);
   return new Set(findings.filter(({ check }) => safety.includes(check)).map((one) => `${one.check}: ${concerned(one).join()}`));
 };

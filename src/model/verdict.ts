@@ -122,7 +122,7 @@ export interface RunResult {
   readonly trial?: number;
   /** The question that its story asks. Absent if it asks none, or if only the history was read. */
   readonly asked?: Asked;
-  /** Of a service: what showed its holds. */
+  /** The evidence of a service's holds. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */
   readonly lockNotFound?: true;

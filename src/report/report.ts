@@ -17,7 +17,7 @@ export interface SkippedRun {
 
 /** The runs of one command. */
 export interface Runs {
-  /** Of redlock-chaos. */
+  /** The version of redlock-chaos. */
   readonly version: string;
   readonly runs: readonly RunResult[];
   readonly skipped: readonly SkippedRun[];

@@ -7,7 +7,7 @@ import { namedWithin, within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import type { Connection } from './server.ts';
-import { NOW, untilAnswered } from './until-answered.ts';
+import { PROBE_TIMEOUT, untilAnswered } from './until-answered.ts';
 
 const CALL_LIMIT: Millis = 2_000;
 
@@ -93,7 +93,7 @@ export class HttpConnection implements Connection {
     return namedWithin(limit, `${this.#name} ${question.path}`, this.send(question));
   }
 
-  async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
+  async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     const { healthRequest } = this.#api;
     return within(limit, `${this.#name} ${healthRequest.path}`, this.send(healthRequest), signal).then(
       () => true,

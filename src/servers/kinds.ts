@@ -12,7 +12,7 @@ import { redis } from './kinds/redis/kind.ts';
 import { redisCluster } from './kinds/redis-cluster/kind.ts';
 import { zookeeper } from './kinds/zookeeper/kind.ts';
 
-/** Those that we start without a command of the user. */
+/** The kinds of server that start without a command from the user. */
 export const KINDS: readonly ServerKind[] = [redis, redisCluster, etcd, postgresql, pgbouncer, zookeeper, consul, ...kubernetes, mysql];
 
 const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromEntries(

@@ -220,10 +220,10 @@ class StartedCluster implements Cluster {
     const ownLinks = this.links.filter((link) => link.from === contender);
     const own = ownLinks.length > 0 ? ownLinks : this.links.filter((link) => link.from === 'contenders');
     const { dataNode } = this.#plan;
-    const keeping = new Set(this.lockNodes.map(({ name }) => name));
+    const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
       {
-        nodes: own.filter(({ to }) => keeping.has(to)).map((link) => ({ name: link.to, address: link.address })),
+        nodes: own.filter(({ to }) => lockNodeNames.has(to)).map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
         sentinels: [],
         natMap: {},

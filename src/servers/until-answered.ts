@@ -6,7 +6,7 @@ import type { Millis } from '../model/time.ts';
 /** The pause grows with each try, since a JVM takes seconds to start, and the tries slow it down. */
 const [FIRST_PAUSE, LONGEST_PAUSE] = [20, 100] as const satisfies Millis[];
 /** The limit for "does it answer now?": a busy machine may take that long. */
-export const NOW: Millis = 2_000;
+export const PROBE_TIMEOUT: Millis = 2_000;
 
 interface AnswerCheck {
   /** The server, for the error. */

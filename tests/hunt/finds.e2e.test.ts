@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';
-import { CAUSES, causeOf } from '../../src/run/hunt/cause.ts';
+import { CAUSES, huntCauseOf } from '../../src/run/hunt/cause.ts';
 
 const FOLDER = new URL('.', import.meta.url).pathname;
 /** A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a second is not. */
@@ -19,7 +19,7 @@ for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).en
       using command = new RunningCommand([...words, '--infra', 'local', '--retries', '0']);
       const { stdout, stderr } = await command.finished;
       expect(command.results, stderr).toHaveLength(1);
-      if (command.results.some((result) => causeOf(result, 'any')?.name === cause)) hits += 1;
+      if (command.results.some((result) => huntCauseOf(result, 'any')?.name === cause)) hits += 1;
       else misses.push(stdout);
       expect(misses.length, misses.join('\n')).toBeLessThanOrEqual(ALLOWED_MISSES);
     }

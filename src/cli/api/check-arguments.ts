@@ -12,7 +12,10 @@ export const isNames = (value: unknown): boolean =>
 
 export const SIGNAL: OptionRule = ['an AbortSignal', (value) => typeof (value as AbortSignal | null)?.throwIfAborted === 'function'];
 
-export const INFRA: OptionRule = ["'auto', 'docker' or 'local'", (value) => value === 'auto' || value === 'docker' || value === 'local'];
+export const INFRA_RULE: OptionRule = [
+  "'auto', 'docker' or 'local'",
+  (value) => value === 'auto' || value === 'docker' || value === 'local',
+];
 
 export const wholeNumberFrom = (least: number): OptionRule => [
   `a whole number, at least ${least}`,

@@ -3,7 +3,7 @@
 import type { FaultSpec } from '../../model/scenario.ts';
 import type { Address, TopologyKind } from '../../model/topology.ts';
 import type { FaultRequest, ServersDescription, StartRequest } from '../server-host/protocol.ts';
-import { checkOptions, INFRA, refusingExtraNames, SIGNAL } from './check-arguments.ts';
+import { checkOptions, INFRA_RULE, refusingExtraNames, SIGNAL } from './check-arguments.ts';
 
 /** A server's name, several names, or a role that servers have now. `primary` is also the leader of etcd, ZooKeeper or Consul. */
 export type ServerSelector = 'primary' | 'replicas' | 'a replica' | 'all' | 'minority' | 'majority' | (string & {}) | readonly string[];
@@ -104,7 +104,7 @@ export const startServers = async <On extends TopologyKind>(
   on: On,
   startOptions: StartServersOptions = {},
 ): Promise<StartedServers<On>> => {
-  checkOptions<StartServersOptions>('startServers', startOptions, { infra: INFRA, signal: SIGNAL });
+  checkOptions<StartServersOptions>('startServers', startOptions, { infra: INFRA_RULE, signal: SIGNAL });
   const { infra = 'auto', signal } = startOptions;
   signal?.throwIfAborted();
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');

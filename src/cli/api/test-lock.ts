@@ -8,7 +8,7 @@ import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { checkNoMore, checkOptions, INFRA, isNames, type OptionRules, recordOf, SIGNAL, wholeNumberFrom } from './check-arguments.ts';
+import { checkNoMore, checkOptions, INFRA_RULE, isNames, type OptionRules, recordOf, SIGNAL, wholeNumberFrom } from './check-arguments.ts';
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
@@ -100,7 +100,7 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   reentrant: BOOLEAN,
   env: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),
   setup: ['a shell command', (value) => typeof value === 'string'],
-  infra: INFRA,
+  infra: INFRA_RULE,
   load: ['a shell command', (value) => typeof value === 'string'],
   key: ["a pattern, such as 'order:*'", (value) => typeof value === 'string'],
   enter: ["a list of messages, such as ['BEGIN job {key}']", isNames],

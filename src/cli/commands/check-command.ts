@@ -14,7 +14,7 @@ import { parsePeriod } from '../../model/period.ts';
 import { type Millis, type Nanos, nanos } from '../../model/time.ts';
 import { readLogSources } from '../configuration/read-configuration.ts';
 import { checkLogs } from '../logs/check-logs.ts';
-import { flagOf } from '../logs/command-with.ts';
+import { logFlagOf } from '../logs/command-with.ts';
 import { anyText, clockError, EXPECTED, lengthOfTime, offering, RUN_FOLDERS, repeated, wholeNumber } from '../options.ts';
 import { clearReportFiles, REPORT, REPORT_NAMES, type RequestedReport, requestedReports, writeReports } from '../output/asked-reports.ts';
 import { reportOf, VERBOSE } from '../output/terminal.ts';
@@ -87,7 +87,7 @@ const reportsFor = async ({ json, report = [] }: CheckFlags): Promise<readonly R
 /** Prints the verdict on one history. Resolves to the exit code. */
 const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Promise<number> => {
   const option = LOG_OPTIONS.find((name) => flags[name] !== undefined);
-  if (option !== undefined) throw new UsageError(`${flagOf(option)} is for logs of other programs, and ${path} is the history of a run`);
+  if (option !== undefined) throw new UsageError(`${logFlagOf(option)} is for logs of other programs, and ${path} is the history of a run`);
   const requested = await reportsFor(flags);
   const judged = await checkHistory(source.open(), flags.expect === undefined ? undefined : parseExpect(flags.expect));
   const isPipe = path === STANDARD_INPUT;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { EXIT, UsageError } from '../../model/errors.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
-import { causeOf, type Scope } from '../../run/hunt/cause.ts';
+import { huntCauseOf, type Scope } from '../../run/hunt/cause.ts';
 import { withLockOptions } from '../../run/hunt/hunter.ts';
 import { type Failure, investigate } from '../../run/hunt/investigate.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
@@ -11,10 +11,10 @@ import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { handBack } from '../hunt/hand-back.ts';
 import { addBedOptions, addEnvOption, addTimeOption, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
-import { exitCodeOf, findAsData, rateInWords } from '../hunt/hunt-report.ts';
+import { exitCodeOf, findAsData, frequencyInWords } from '../hunt/hunt-report.ts';
 import { anyText, offering, RUN_FOLDERS } from '../options.ts';
 import { withDefaults } from '../run-flags.ts';
-import { folderOf, selectReplay, serverOptionOf } from '../selection/replay.ts';
+import { selectReplay, serverOptionOf, storedRunFolder } from '../selection/replay.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 /** The story of a run, for any lock. What our own lock does in it may happen in a smaller story, but need not. */
@@ -33,7 +33,7 @@ const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<n
   if (bed.flags.json) process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
   else if (finds.length === 0)
     process.stdout.write(
-      find.isCutShort ? ' Ended before the run was repeated.\n' : ` ${rateInWords(find)} That is too seldom to shrink it.\n`,
+      find.isCutShort ? ' Ended before the run was repeated.\n' : ` ${frequencyInWords(find)} That is too seldom to shrink it.\n`,
     );
   return find.isRepeatable ? exitCodeOf(find) : EXIT.inconclusive;
 };
@@ -44,10 +44,10 @@ export const addShrinkCommand = (program: Command, run: Command, scenarios: read
     .description('Write the smallest scenario in which a lock fails as it did in a run')
     .argument('<run>', 'the folder of a run, or last', offering(['last', RUN_FOLDERS], anyText))
     .action(async (named: string, typed: Partial<TimedFlags>) => {
-      const folder = folderOf(named);
+      const folder = storedRunFolder(named);
       const result = await storedRun(resolve(folder));
-      const scope = causeOf(result, 'own') ? 'own' : 'any';
-      const cause = causeOf(result, scope);
+      const scope = huntCauseOf(result, 'own') ? 'own' : 'any';
+      const cause = huntCauseOf(result, scope);
       if (!cause)
         throw new UsageError(`${folder}: the lock did not fail in this run`, { hint: 'Name a run that was not safe, or unavailable.' });
       const configuration = readConfiguration(run.options, scenarios);

@@ -1,6 +1,6 @@
 /** Reads what the command line says about a service. */
 
-import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../locks/custom/placeholders.ts';
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -49,7 +49,7 @@ export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): S
   const source = { kind: 'program', command, service: Object.fromEntries(named.map((name) => [name, flags[name]])) } as const;
   const templates = templatesOf(env, anyServerOption(flags) !== undefined);
   const hasServicePlaceholder =
-    namesIn(textsOf(source, templates)).some((name) => name === 'listen' || name === 'work') ||
+    placeholderNamesIn(templateTextsOf(source, templates)).some((name) => name === 'listen' || name === 'work') ||
     command.some((word) => word.includes(WORK_URL));
   const [first] = named;
   if (command.length === 0 && first !== undefined)

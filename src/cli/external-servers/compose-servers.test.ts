@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
-import { namesIn } from '../../locks/custom/placeholders.ts';
+import { placeholderNamesIn } from '../../locks/custom/placeholders.ts';
 import { projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { stackFor } from './compose-servers.ts';
 import { usersServersIn } from './external-servers.ts';
 
-const serversOf = (services: object, URL: string) => stackFor(projectOf(services), namesIn([URL])).servers.map(({ name }) => name);
+const serversOf = (services: object, URL: string) =>
+  stackFor(projectOf(services), placeholderNamesIn([URL])).servers.map(({ name }) => name);
 const SERVERS = { servers: ['missing.yml'] };
 
 it('takes the services that --env names, or the only one', () => {

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { namesIn, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../locks/custom/placeholders.ts';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
@@ -46,7 +46,7 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
     throw new UsageError(`${flagOf(one)} and ${flagOf(another)} both name the servers`, {
       hint: 'Use --own-redis for Redis, --server for others, or --stack for a compose file.',
     });
-  const placeholders = (): string[] => namesIn(textsOf(source, templatesOf(env, true)));
+  const placeholders = (): string[] => placeholderNamesIn(templateTextsOf(source, templatesOf(env, true)));
   const usersServers: UsersServers | undefined = servers
     ? { kind: 'compose', ...stackFor(readProject(servers), placeholders()) }
     : server && readServerOption(server, infra, yes === true, source?.setup === undefined ? setup : undefined);

@@ -2,7 +2,7 @@
 
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { namesIn } from '../../locks/custom/placeholders.ts';
+import { placeholderNamesIn } from '../../locks/custom/placeholders.ts';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { millis } from '../../model/time.ts';
@@ -16,7 +16,7 @@ import { wordsOfService } from '../custom-lock/service-options.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';
-import { blanksInWords, findInWords, rateInWords, type WrittenFind } from './hunt-report.ts';
+import { blanksInWords, findInWords, frequencyInWords, type WrittenFind } from './hunt-report.ts';
 
 export const handBack = async (find: Find, { runner, flags, progress, clock }: HuntBed): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
@@ -30,7 +30,7 @@ export const handBack = async (find: Find, { runner, flags, progress, clock }: H
     '.',
     file,
     writeScenario(scenario, [
-      `Found by redlock-chaos. ${rateInWords(find)}`,
+      `Found by redlock-chaos. ${frequencyInWords(find)}`,
       ...[command, ...blanksInWords(blanks)].map((line) => escapeText(line)),
     ]),
   );
@@ -56,7 +56,8 @@ export const isNoSecret = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.te
 
 /** A variable that is passed by its name alone is not filled in, so the user must type this value again. */
 const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
-  on === 'other' || (!isNoSecret(value) && process.env[name] !== value && (value.startsWith('@') || namesIn([value]).length > 0));
+  on === 'other' ||
+  (!isNoSecret(value) && process.env[name] !== value && (value.startsWith('@') || placeholderNamesIn([value]).length > 0));
 
 const promiseOptions = ({ permits, readWrite, reentrant, leader, oncePer }: Contract = MUTEX): string[] => [
   ...(permits ? ['--permits', String(permits)] : []),

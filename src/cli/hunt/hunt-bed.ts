@@ -11,7 +11,7 @@ import { lengthOfTime, oneOf, repeated, variable, wholeNumber } from '../options
 import { addRenamedOption } from '../renamed-options.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { CommandContext } from '../run/run-context.ts';
-import { jobsOf, type RunFlags } from '../run-flags.ts';
+import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 
@@ -66,7 +66,7 @@ export const onHuntBed = async (
   work: (bed: HuntBed, cell: Cell) => Promise<number>,
 ): Promise<void> => {
   const [time, environment] = [timeLimitOf(flags), flags.env ?? {}];
-  const jobsIn = jobsOf(flags);
+  const jobsIn = concurrencyOf(flags);
   await using context = new CommandContext(flags);
   const { clock, progress, signal, pool, record, onInternalError } = context;
   const { cells, compose, deployment } = await prepareRuns(await select(context), context);

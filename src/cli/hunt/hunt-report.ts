@@ -9,7 +9,7 @@ import { drawProof } from '../../report/terminal/proof.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
 import { wrap } from '../../report/text/wrap.ts';
-import { findingOf, idOf } from '../../run/hunt/cause.ts';
+import { firstFindingOf, idOf } from '../../run/hunt/cause.ts';
 import type { Find } from '../../run/hunt/investigate.ts';
 import type { NearestCall } from '../../run/hunt/nearest-call.ts';
 import type { SweepProgress, SweepStage } from '../../run/hunt/sweep/sweep.ts';
@@ -36,7 +36,7 @@ export const overallInWords = (timeLeft: Millis, finds: readonly Find[], sweep?:
   return `${stage}at most ${roughly(timeLeft)} left, ${found}`;
 };
 
-export const rateInWords = ({ count, runs, survivor }: Find): string =>
+export const frequencyInWords = ({ count, runs, survivor }: Find): string =>
   `It happened in ${count} of ${plural(runs, 'run')}${survivor === undefined ? '' : `, and not with the built-in lock ${survivor}`}.`;
 
 /** A find, and where it was written. */
@@ -63,11 +63,11 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   const { cause, story, result, file, command, folder, blanks, isCutShort, isShrunk } = find;
   const style = styleOf(options);
   const size = `${plural(story.steps.length, 'step')}, ${plural(story.workload.contenders, 'contender')}`;
-  const breach = cause.breach && findingOf(cause, result)?.breach;
+  const breach = cause.breach && firstFindingOf(cause, result)?.breach;
   return [
     ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
     ...(breach ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')] : []),
-    `   ${rateInWords(find)}${isShrunk ? '' : isCutShort ? ' There was no time to finish shrinking it.' : ' That is too seldom to shrink it.'}`,
+    `   ${frequencyInWords(find)}${isShrunk ? '' : isCutShort ? ' There was no time to finish shrinking it.' : ' That is too seldom to shrink it.'}`,
     ...(idOf(cause) === 'standstill'
       ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`]
       : []),
@@ -163,7 +163,7 @@ export const exitCodeOfHunt = ({ tally, finds, failure }: HuntSummary, before: H
 /** For `--json`. */
 export const findAsData = ({ cause, file, command, folder, story, count, runs, isShrunk, result, after }: WrittenFind): object => ({
   cause: cause.name,
-  ...(cause.breach && { breach: findingOf(cause, result)?.breach }),
+  ...(cause.breach && { breach: firstFindingOf(cause, result)?.breach }),
   ...(result.causeUnknown && { causeUnknown: true }),
   sentence: sentenceOf({ cause, result }),
   after,

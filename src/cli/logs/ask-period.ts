@@ -1,6 +1,6 @@
 /** Asks, in a terminal, how often a job is due. There is no default: a guess must not decide the verdict. */
 import { createInterface } from 'node:readline';
-import type { Answer } from '../../logs/questions/answers.ts';
+import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Examined } from '../../logs/questions/examine-logs.ts';
 import { UNSTATED_PERIOD } from '../../logs/questions/periods.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -15,7 +15,7 @@ const PROMPT = ` ${UNSTATED_PERIOD}, or Enter to skip: `;
 export const askPeriod = async (
   { judged, result, question }: Examined,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
-): Promise<Answer | undefined> => {
+): Promise<SuggestedOptions | undefined> => {
   const open = question.suggestions.find(({ answer }) => answer.oncePer === UNSTATED_PERIOD);
   if (!open || judged.finder.holds === 0 || result.verdict !== 'inconclusive' || question.proposed) return undefined;
   output.write(`\n The logs can be judged if ${escapeText(list(open.conditions))}.\n${PROMPT}`);

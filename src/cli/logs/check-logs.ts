@@ -2,7 +2,7 @@
 
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { type LogFile, STANDARD_INPUT } from '../../logs/files/log-files.ts';
-import { type Answer, withAnswer } from '../../logs/questions/answers.ts';
+import { type SuggestedOptions, withAnswer } from '../../logs/questions/answers.ts';
 import { type Examined, type ExamineOptions, examineLogs } from '../../logs/questions/examine-logs.ts';
 import { drawnLog } from '../../logs/verdict/drawn-log.ts';
 import { overviewOf } from '../../logs/verdict/log-overview.ts';
@@ -34,13 +34,13 @@ const examine = async (files: readonly LogFile[], options: CheckLogsOptions): Pr
   );
 };
 
-const askMessages = async ({ judged, question }: Examined): Promise<Answer | undefined> =>
+const askMessages = async ({ judged, question }: Examined): Promise<SuggestedOptions | undefined> =>
   judged.finder.holds === 0 && question.messages.length > 0 ? await pickMessages(question) : undefined;
 
 /** Prints the reports. Resolves to the exit code. */
 export const checkLogs = async (files: readonly LogFile[], options: CheckLogsOptions): Promise<number> => {
   let examined = await examine(files, options);
-  let picked: Answer = {};
+  let picked: SuggestedOptions = {};
   const isAlone = options.reports.every(({ name, file }) => name === OWN_REPORT || file !== undefined);
   for (const ask of isAlone && canAsk() ? [askMessages, askPeriod] : []) {
     const answer = await ask(examined);
@@ -53,9 +53,9 @@ export const checkLogs = async (files: readonly LogFile[], options: CheckLogsOpt
 };
 
 /** `picked`: what the user has chosen since the command began. */
-const report = async ({ judged, result, question }: Examined, options: CheckLogsOptions, picked: Answer): Promise<number> => {
+const report = async ({ judged, result, question }: Examined, options: CheckLogsOptions, picked: SuggestedOptions): Promise<number> => {
   const { reports, verbose, words } = options;
-  const commandOf = (answer: Answer): string => commandWith(words, { ...picked, ...answer });
+  const commandOf = (answer: SuggestedOptions): string => commandWith(words, { ...picked, ...answer });
   const commands = question.suggestions.map(({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`);
   // Other reports have no list of messages, to which the conditions of a suggestion may refer.
   const doubts =

@@ -1,6 +1,6 @@
 /** Lets the user pick, in a terminal, which messages begin and end a hold. */
 import { createInterface } from 'node:readline';
-import type { Answer } from '../../logs/questions/answers.ts';
+import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Question } from '../../logs/questions/examine-logs.ts';
 import type { MessageShape } from '../../logs/questions/message-shapes.ts';
 import { optionsFor } from '../../logs/questions/picked-messages.ts';
@@ -27,7 +27,7 @@ export interface Terminal {
 export const pickMessages = async (
   question: Question,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
-): Promise<Answer | undefined> => {
+): Promise<SuggestedOptions | undefined> => {
   const { messages, proposed } = question;
   output.write(`\n No line says plainly that a lock was acquired.\n\n${messageLines(question, styleOf(terminalOptions())).join('\n')}\n\n`);
   output.write(' Type numbers, 0 for none, or Enter for those in brackets.\n');

@@ -8,7 +8,7 @@ import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { newProject } from '../../run/testbed/choose-mode.ts';
 import { startSpareContenders } from '../../run/testbed/contender-process.ts';
 import { loadCustomLock } from '../custom-lock/load-lock.ts';
-import { jobsOf, type RunFlags, trialsOf } from '../run-flags.ts';
+import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';
 import { onlyRuns } from '../selection/last-failed.ts';
 import { partOf } from '../selection/part-of-cells.ts';
@@ -19,7 +19,7 @@ import type { CommandContext } from './run-context.ts';
 
 /** Two for the preflight, and two for each of the first runs. */
 const spareContendersFor = (chosen: readonly Scenario[], flags: RunFlags): number =>
-  2 + 2 * Math.min(chosen.length, jobsOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
+  2 + 2 * Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
 export const preflightOf = async (
   source: Source,

@@ -40,7 +40,7 @@ describe.skipIf(NO_OWN_ENGINE)(`an engine${NO_OWN_ENGINE === undefined ? '' : ` 
     expect(JSON.parse(stdout).runs[0].failure).toMatch(/has ended, or cannot be reached|does not answer/);
     expect(code).toBe(4);
     expect(await engine.docker.listContainers({ all: true })).toEqual([]);
-    // One that it removed while it was ending may be there again when it is back: the next run, or `clean`, sees to it.
+    // A network that the engine removed during its shutdown may return with it. The next run, or `clean`, removes it.
     await engine.docker.pruneNetworks();
   });
 

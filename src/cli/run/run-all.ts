@@ -11,7 +11,7 @@ import { waitsForLongLease } from '../../run/planning/lease-time.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { outputOf, type RunOutput } from '../output/run-output.ts';
-import { jobsOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.ts';
+import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.ts';
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
@@ -34,7 +34,7 @@ export const runAll = async (
   command: readonly string[],
   options: RunAllOptions = { outputOf, isRemembered: true },
 ): Promise<void> => {
-  const [trials, retries, jobsIn] = [trialsOf(flags), retriesOf(flags), jobsOf(flags)];
+  const [trials, retries, jobsIn] = [trialsOf(flags), retriesOf(flags), concurrencyOf(flags)];
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);

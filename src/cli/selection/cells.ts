@@ -16,7 +16,7 @@ import { usersServersIn } from '../external-servers/external-servers.ts';
 import { ALL, type RunFlags, trialsOf } from '../run-flags.ts';
 import { chooseScenarios } from './choose-scenarios.ts';
 import { type Cell, overridesOf, type Selection, seedOf, withExpectation } from './selection.ts';
-import { fatalError, maySkipAfterPlanning, maySkipInPlanning, pairOf, type Request, type UnfitPair } from './unfit-pairs.ts';
+import { fatalError, maySkipAfterPlanning, maySkipInPlanning, pairOf, type RequestedPairs, type UnfitPair } from './unfit-pairs.ts';
 
 /** With `all`, `--work` changes only this scenario. */
 const WORK_SCENARIO = 'long-work';
@@ -70,7 +70,7 @@ export const cellsOf = async (
 
   if (cells.length === 0 && named.length === 0)
     throw new UsageError('nothing to run: every scenario was skipped', { hint: skipped[0]?.error.message ?? 'Name a scenario.' });
-  const request: Request = {
+  const request: RequestedPairs = {
     named,
     files: named.filter((scenario) => !catalogue.includes(scenario)),
     isList: scenarios.length > 1 || (namedLocks?.length ?? 0) > 1,

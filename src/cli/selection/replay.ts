@@ -49,18 +49,18 @@ const checkServer = (folder: string, { lock, customLock, infra }: Recipe, flags:
 
 const LAST = 'last';
 
-export const folderOf = (run: string): string => (run === LAST && !existsSync(LAST) ? onlyLastRun() : run);
+export const storedRunFolder = (run: string): string => (run === LAST && !existsSync(LAST) ? onlyLastRun() : run);
 
 /** The option that must name the servers again when a run is repeated. `infra`: what the command line says. */
 export const serverOptionOf = (run: string, infra: RunFlags['infra'] | undefined): ServerOption | undefined => {
-  const recipe = readRecipe(folderOf(run));
+  const recipe = readRecipe(storedRunFolder(run));
   if (recipe.customLock?.on === 'other') return recipe.infra === 'docker' ? 'servers' : 'server';
   return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
 };
 
 /** Repeats a run with its scenario, lock, options and seed. `--infra` may run the servers elsewhere. `run`: its folder, or `last`. */
 export const selectReplay = (run: string, flags: RunFlags): Selection => {
-  const folder = folderOf(run);
+  const folder = storedRunFolder(run);
   const recipe = readRecipe(folder);
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);

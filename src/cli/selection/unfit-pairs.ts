@@ -40,7 +40,7 @@ export const skippedRunOf = ({ scenario: { name, stories }, lock, error: { messa
 export type MaySkip = (pair: UnfitPair, hasOtherLock: boolean) => boolean;
 
 /** What a command line asks for. */
-export interface Request {
+export interface RequestedPairs {
   /** The scenarios that it names. The others come from `all`. */
   readonly named: readonly Scenario[];
   /** The named scenarios that come from the user's files. */
@@ -53,7 +53,7 @@ export interface Request {
 }
 
 export const maySkipInPlanning =
-  ({ files, isList, namesLocks, isOnExternalServers }: Request): MaySkip =>
+  ({ files, isList, namesLocks, isOnExternalServers }: RequestedPairs): MaySkip =>
   ({ scenario }, hasOtherLock) => {
     // External servers fit only some of a scenario's own locks.
     const needsAllOwnLocks = !isList && !namesLocks && !isOnExternalServers;
@@ -62,7 +62,7 @@ export const maySkipInPlanning =
   };
 
 export const maySkipAfterPlanning =
-  ({ named, files, isList, namesLocks }: Request): MaySkip =>
+  ({ named, files, isList, namesLocks }: RequestedPairs): MaySkip =>
   ({ scenario, lock, error }, hasOtherLock) => {
     if (!named.includes(scenario)) return true;
     const isAddedBrokenLock = !namesLocks && !scenario.locks.includes(lock);

@@ -18,7 +18,7 @@ const decoded = (part: string): string => {
 };
 
 /** `/latency/redis-1?latency=200`: a fault, its nodes, and its other parameters, as in a scenario file. */
-export const requestIn = (path: string): FaultRequest => {
+export const faultRequestIn = (path: string): FaultRequest => {
   const { pathname, searchParams } = new URL(path, `http://${HERE}`);
   const [kind = '', nodes] = pathname.slice(1).split('/').map(decoded);
   const selector = nodes?.includes(',') ? nodes.split(',') : nodes;
@@ -46,7 +46,7 @@ export const startControlServer = async (answerTo: (request: FaultRequest) => Pr
     if (!beginsWith(url, `${secret}/`)) return reply(403, 'the secret is missing or wrong: append the fault to the whole control address');
     if (method !== 'POST') return reply(405, `${method}: only POST injects a fault`);
     try {
-      reply(200, await answerTo(requestIn(url.slice(secret.length))));
+      reply(200, await answerTo(faultRequestIn(url.slice(secret.length))));
     } catch (error) {
       reply(error instanceof UsageError ? 400 : 500, error instanceof RedlockChaosError ? error.sentence : messageOf(error));
     }

@@ -7,7 +7,7 @@ import { startControlServer } from './control-server.ts';
 import { type HostedServers, startHostedServers } from './hosted-servers.ts';
 import type { HostRequest, ServersDescription, StartRequest } from './protocol.ts';
 
-const over = new AbortController();
+const shutdown = new AbortController();
 let starting: Promise<HostedServers> | undefined;
 /** Removes the servers if this process is killed. */
 let watchdog: Disposable | undefined;
@@ -16,7 +16,7 @@ let stays = false;
 
 const start = async (request: StartRequest['start']): Promise<ServersDescription> => {
   if (!request.stays) watchdog = startWatchdog();
-  starting = startHostedServers(request, { say: sayToParent, signal: over.signal });
+  starting = startHostedServers(request, { say: sayToParent, signal: shutdown.signal });
   const servers = await starting;
   if (!request.stays) return servers.description;
   const control = await startControlServer((fault) => servers.apply(fault));
@@ -27,8 +27,8 @@ const start = async (request: StartRequest['start']): Promise<ServersDescription
 
 const end = async (): Promise<void> => {
   // Ctrl-C in a terminal comes twice: as a signal, and as the end of the parent.
-  if (over.signal.aborted) return;
-  over.abort(new InterruptedError('SIGTERM'));
+  if (shutdown.signal.aborted) return;
+  shutdown.abort(new InterruptedError('SIGTERM'));
   const servers = await starting?.catch(() => undefined);
   await servers?.[Symbol.asyncDispose]();
   watchdog?.[Symbol.dispose]();

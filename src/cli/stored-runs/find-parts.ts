@@ -2,11 +2,11 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { RedlockChaosError } from '../../model/errors.ts';
-import type { Part } from '../../report/outcome/merge-parts.ts';
+import type { ShardReport } from '../../report/outcome/merge-parts.ts';
 import { asDocument, readJson } from './read-document.ts';
 
 interface FoundParts {
-  readonly parts: readonly Part[];
+  readonly parts: readonly ShardReport[];
   /** One sentence for each file that cannot be used. */
   readonly troubles: readonly string[];
 }
@@ -30,7 +30,7 @@ const search = (folder: string, tree: Tree): void => {
 };
 
 /** Undefined for a JSON file of something else, unless the user named it. @throws UsageError */
-const partIn = async (file: string, wasNamed: boolean): Promise<Part | undefined> => {
+const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | undefined> => {
   const content = readJson(file);
   const isPart = typeof content === 'object' && content !== null && 'shard' in content;
   if (!isPart && !wasNamed) return undefined;
@@ -63,7 +63,7 @@ export const findDocuments = (paths: readonly string[], isWanted: (document: unk
 
 export const findParts = async (paths: readonly string[]): Promise<FoundParts> => {
   const tree = treeOf(paths);
-  const parts: Part[] = [];
+  const parts: ShardReport[] = [];
   const troubles: string[] = [];
   for (const file of new Set(tree.files)) {
     const wasNamed = paths.includes(file);

@@ -2,7 +2,7 @@
 import { faultsOf, hasTrials, isLongWork, type Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
-import { causeOf, isReported } from '../../run/hunt/cause.ts';
+import { huntCauseOf, isReported } from '../../run/hunt/cause.ts';
 
 /** Long work and the probes of a trial provoke a failure, as a fault does. */
 const provokes = (story: Story): boolean => isLongWork(story) || hasTrials(story);
@@ -37,7 +37,7 @@ export const redundantRuns = (ending: RunResult, runs: readonly RunResult[], ign
     if (isAffected && breachesOf(run).every((name) => breaches.has(name))) redundant.add(run);
     for (const name of breachesOf(run)) breaches.add(name);
   }
-  const cause = breachesOf(ending).length === 0 && causeOf(ending, 'own');
+  const cause = breachesOf(ending).length === 0 && huntCauseOf(ending, 'own');
   if (cause && isReported(cause, breaches, ignored)) redundant.add(ending);
   return redundant;
 };

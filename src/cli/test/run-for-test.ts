@@ -3,8 +3,8 @@
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { findingOf } from '../../report/outcome/open-finding.ts';
-import { storyOf, titleOf } from '../../report/outcome/run-in-words.ts';
+import { openFindingOf } from '../../report/outcome/open-finding.ts';
+import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import type { LockTestAnswer, LockTestRequest } from '../api/lock-test.ts';
@@ -60,11 +60,11 @@ const answerOfTest = (exitCode: number, made: CommandRuns): LockTestAnswer => {
 
 /** A violation counts even if the run failed later. An inconclusive run may have found something too. */
 const isFinding = (run: RunResult): boolean =>
-  run.verdict === 'violated' || (run.failure === undefined && (run.verdict !== 'inconclusive' || findingOf(run) !== undefined));
+  run.verdict === 'violated' || (run.failure === undefined && (run.verdict !== 'inconclusive' || openFindingOf(run) !== undefined));
 
 const failureInWords = (run: RunResult, replay: string): string => {
-  const finding = run.verdict === 'inconclusive' ? findingOf(run) : undefined;
-  return [titleOf(run), ...(finding === undefined ? [] : [finding]), ...storyOf(run, process.cwd(), replay)].join('\n');
+  const finding = run.verdict === 'inconclusive' ? openFindingOf(run) : undefined;
+  return [titleOf(run), ...(finding === undefined ? [] : [finding]), ...narrativeOf(run, process.cwd(), replay)].join('\n');
 };
 
 /** @throws UsageError for a scenario that does not fit the lock, unless the lock failed in another one. InfrastructureError if a run failed. */

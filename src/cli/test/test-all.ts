@@ -13,7 +13,7 @@ import { preflightOfData } from '../run/data-preflight.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
-import { jobsOf, retriesOf } from '../run-flags.ts';
+import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import type { TestFlags } from '../test-options.ts';
 import { chooseTestRuns, type DataShare } from './choose-test-runs.ts';
@@ -28,7 +28,7 @@ export const testAll = async (
   command: readonly string[],
   options: RunAllOptions = { outputOf, isRemembered: true },
 ): Promise<number> => {
-  const [retries, jobsIn, timeLimit] = [retriesOf(flags), jobsOf(flags), timeLimitOf(flags)];
+  const [retries, jobsIn, timeLimit] = [retriesOf(flags), concurrencyOf(flags), timeLimitOf(flags)];
   const [source, ...others] = sourcesOf(flags, command);
   if (!source || others.length > 0)
     throw new UsageError('test: name one lock of your own', {

@@ -10,7 +10,7 @@ import { MYSQL } from '../data-options.ts';
 import { isNoSecret } from '../hunt/hand-back.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
 import type { CommandContext } from '../run/run-context.ts';
-import { jobsOf, type RunFlags } from '../run-flags.ts';
+import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataShare } from './choose-test-runs.ts';
@@ -56,7 +56,7 @@ export const testData = async (
     ignored: record.rules.ignored,
     onInternalError,
     signal: AbortSignal.any([signal, record.signal]),
-    admit: new Scheduler(jobsOf(flags)(execution.deployment.mode)).admit,
+    admit: new Scheduler(concurrencyOf(flags)(execution.deployment.mode)).admit,
     seed: result.seed,
     shard: flags.shard,
     // The copies take about as long as the servers with their setup.

@@ -2,17 +2,17 @@
 import { EXIT } from '../../model/errors.ts';
 
 /** `failed`: only what did not come out as expected. */
-export type Scope = 'all' | 'failed';
+export type RerunScope = 'all' | 'failed';
 
 interface Round {
-  readonly scope: Scope;
+  readonly scope: RerunScope;
   readonly exitCode: number;
   /** Its runs. */
   readonly runs: readonly { readonly passed: boolean }[];
 }
 
 export interface NextRound {
-  readonly scope: Scope;
+  readonly scope: RerunScope;
   /** No change is waited for. */
   readonly atOnce: boolean;
 }

@@ -7,7 +7,7 @@ import { say } from '../output/output.ts';
 import { openPage, WATCHED_ROUND, withPage } from '../output/page.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { readLastCommand } from '../stored-runs/last-command.ts';
-import { type NextRound, nextScope, type Scope } from './next-scope.ts';
+import { type NextRound, nextScope, type RerunScope } from './next-scope.ts';
 import { filesToWatch, isConfiguration, watchFiles } from './watched-files.ts';
 
 /** What the user or a changed file asks for. */
@@ -43,14 +43,14 @@ interface Round {
   readonly exitCode: Promise<number>;
 }
 
-/** Of a round that was stopped before it could see to it itself. */
+/** The exit code for a round that a signal ended before it could set its own. */
 const exitCodeOf = (signal: NodeJS.Signals | null): number => {
   const known = SIGNALS.find((one) => one === signal);
   return known ? new InterruptedError(known).exitCode : EXIT.infrastructure;
 };
 
 /** Each round is a process of its own, so that a module of the user is loaded anew. */
-const startRound = (scope: Scope, { typed, unstored }: WatchedCommand): Round => {
+const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Round => {
   const { file, options } = programOf('bin/redlock-chaos');
   const words = scope === 'all' ? typed : ['--last-failed', ...unstoredWords(unstored)];
   const child = spawn(process.execPath, [...options, file, 'run', ...words], {
@@ -66,7 +66,7 @@ const startRound = (scope: Scope, { typed, unstored }: WatchedCommand): Round =>
 
 const hasRuns = (exitCode: number): boolean => exitCode !== EXIT.usage && exitCode !== EXIT.infrastructure;
 
-const afterRound = (scope: Scope, exitCode: number): NextRound =>
+const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
 
 /** Keeps what was asked for until it is taken. Of several requests, the strongest counts. */
@@ -136,7 +136,7 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
 };
 
 const runRounds = async (watched: WatchedCommand, requests: Requests): Promise<number> => {
-  let scope: Scope = 'all';
+  let scope: RerunScope = 'all';
   let { open: mustOpen = false } = watched.flags;
   for (;;) {
     const round = startRound(scope, watched);

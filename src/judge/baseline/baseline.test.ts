@@ -220,9 +220,9 @@ describe('an entry whose lock or scenario has another name now', () => {
     expect(isStray({ scenario: 'failover' }, [failing])).toBe(false);
     expect(isStray({ lock: 'single' }, [failing])).toBe(false);
     expect(isStray({ topology: 'single', lock: 'redlok' }, [failing])).toBe(false);
-    // Of another part of the same command.
+    // The entry belongs to another part of the same command.
     expect(isStray({ scenario: 'orders' }, [{ ...failing, scenario: 'payments' }], ['orders', 'payments'])).toBe(false);
-    // Of another file of scenarios, and of another lock, with the same baseline.
+    // The entry belongs to another scenario file, or another lock, with the same baseline.
     expect(isStray({ scenario: 'orders' }, [{ ...run, scenario: 'payments' }], ['payments'])).toBe(false);
     expect(isStray({ lock: own }, [{ ...run, lock: 'python other.py' }])).toBe(false);
     const other = { ...failing, lock: 'python other.py' };

@@ -154,7 +154,7 @@ export const outgrown = (baseline: readonly Accepted[], runs: readonly RunResult
   });
 
 /** Known names. Users may have custom scenarios and locks besides these. */
-export interface KnownNames {
+export interface BuiltInNames {
   readonly scenarios: readonly string[];
   readonly locks: readonly string[];
   /** All scenarios of this command, including the ones in other shards. */
@@ -168,7 +168,7 @@ export interface KnownNames {
 export const strays = (
   baseline: readonly Accepted[],
   runs: readonly RunResult[],
-  { scenarios, locks, requestedScenarios }: KnownNames,
+  { scenarios, locks, requestedScenarios }: BuiltInNames,
 ): Accepted[] => {
   const failsUnlisted = (run: RunResult): boolean => !run.asExpected && !hasEntry(baseline, run);
   const has = (names: readonly string[], name: string): boolean => names.some((one) => isSame(one, name));

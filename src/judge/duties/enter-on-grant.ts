@@ -15,7 +15,7 @@ import { RECORDING_LAG } from '../../model/tolerances.ts';
 import { earliestArrival, isRecordedUntil, isWatched, mayHideGrant } from './allowances.ts';
 import { enterOnlyWithRoom, lostPlace } from './enter-with-room.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine, OWN_IDENTITY, sharesSession } from './proof.ts';
-import { patienceOf } from './stalls.ts';
+import { orphanLifetimeOf } from './stalls.ts';
 
 /** A release may write the next holder's entry. So an entry belongs to its writer only if that had not yet left. */
 const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
@@ -116,7 +116,7 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
   // An older record may have expired by the lock's own rule.
   const shared = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
     const age = entered.at - lastWrite(entry, sibling.entered.at).earliestAt;
-    return age < patienceOf(run) / 2 && (entry.ended ? entry.ended.earliestAt : entry.to) > entered.at;
+    return age < orphanLifetimeOf(run) / 2 && (entry.ended ? entry.ended.earliestAt : entry.to) > entered.at;
   });
   if (!shared[0] || storesOf(shared).size < run.servers.grantsNeeded) return undefined;
   return {

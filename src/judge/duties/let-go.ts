@@ -12,7 +12,7 @@ import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, CLEANUP_TIME, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
-import { patienceOf, type Stall } from './stalls.ts';
+import { orphanLifetimeOf, type Stall } from './stalls.ts';
 
 /** The turns of the entry's owner that were under way when it was created. */
 const makersOf = (entry: Entry, run: RunState): Turn[] => run.turns.ofOwner(entry, entry.created.earliestAt);
@@ -80,7 +80,7 @@ const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunSt
 const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
-  if (to - from - run.pauses.withTap(waiter.process, from, to) < patienceOf(run) + BUSY_DELAY) return undefined;
+  if (to - from - run.pauses.withTap(waiter.process, from, to) < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
   const lasting = run.entries.ofKey(waiter.key, from + RECORDING_LAG).filter((entry) => entry.to >= to - RECORDING_LAG);
   if (storesOf(lasting).size <= (run.servers.grantsNeeded === 1 ? 0 : run.entries.stores.length - run.servers.grantsNeeded))
     return undefined;
@@ -186,7 +186,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
 const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   if (exited?.how !== 'done' || !turn.asked || run.contract.oncePer || run.begin.staysWhenFree) return undefined;
-  const own = run.entries.ofTurn(turn, exited.at, exited.at + patienceOf(run));
+  const own = run.entries.ofTurn(turn, exited.at, exited.at + orphanLifetimeOf(run));
   const released = own.find(({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process)?.ended;
   const isRenewal = ({ shape }: Exchange): boolean =>
     shape !== released?.exchange?.shape &&

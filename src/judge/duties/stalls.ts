@@ -74,4 +74,4 @@ export const stallsIn = (run: RunState): Stall[] => {
 };
 
 /** The longest time for which the servers, or the lock's own rule, may keep the lock for an owner that has vanished. */
-export const patienceOf = ({ lock }: RunState): Nanos => lock.outlivesOwner || (lock.hiddenLease ?? 0);
+export const orphanLifetimeOf = ({ lock }: RunState): Nanos => lock.outlivesOwner || (lock.hiddenLease ?? 0);

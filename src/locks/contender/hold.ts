@@ -6,7 +6,7 @@ import type { HolderStatus } from '../../model/lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Recorder } from './recorder.ts';
 
-export class Hold {
+export class ActiveHold {
   readonly #recorder: Recorder;
   readonly #line: { readonly op: number; readonly key: string };
   readonly #holder: HolderStatus | undefined;

@@ -9,7 +9,7 @@ import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts
 import type { Ledger, LedgerAnswer } from '../../servers/ledger.ts';
 import type { Behaviour } from './behaviour.ts';
 import type { Gates } from './gates.ts';
-import { Hold } from './hold.ts';
+import { ActiveHold } from './hold.ts';
 import { ObservedLease } from './observed-lease.ts';
 import { untilTick } from './period-timer.ts';
 import type { Recorder } from './recorder.ts';
@@ -153,7 +153,7 @@ export class Loop {
    */
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
     const { clock, recorder, key, ttl } = this.#options;
-    const hold = new Hold(recorder, grant.op, key, grant.holder, grant.shared);
+    const hold = new ActiveHold(recorder, grant.op, key, grant.holder, grant.shared);
     hold.onRenewal(() => this.#renewalReported(grant.token));
     const readStarted = clock.now();
     const read = await this.#read(grant);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { LineSplitter } from './line-splitter.ts';
+import { OutputSplitter } from './line-splitter.ts';
 
 const linesOf = (chunks: readonly Buffer[]): string[] => {
-  const lines = new LineSplitter();
+  const lines = new OutputSplitter();
   return [...chunks.flatMap((chunk) => lines.push(chunk)), ...lines.end()];
 };
 
@@ -15,7 +15,7 @@ it('finds the same lines in any chunks, with any line ending', () => {
 });
 
 it('passes on an endless line in pieces', () => {
-  const lines = new LineSplitter();
+  const lines = new OutputSplitter();
   const pieces = Array.from({ length: 10 }, () => lines.push(Buffer.alloc(50_000, 'x'))).flat();
   expect(pieces.join('')).toHaveLength(500_000);
 });

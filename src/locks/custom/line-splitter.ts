@@ -3,7 +3,7 @@
 /** A longer line is no message: it is passed on in pieces. */
 const LONGEST = 64 * 1024;
 
-export class LineSplitter {
+export class OutputSplitter {
   readonly #decoder = new TextDecoder();
   #rest = '';
 

@@ -20,7 +20,7 @@ type Values = ReadonlyMap<string, string>;
 const PLACEHOLDER = /\{\{[\w.-]+\}\}|(?<![$#%])\{([\w.-]+)\}/g;
 
 /** The names in braces, known or not. */
-export const namesIn = (texts: readonly string[]): string[] => [
+export const placeholderNamesIn = (texts: readonly string[]): string[] => [
   ...new Set(texts.flatMap((text) => [...text.matchAll(PLACEHOLDER)].flatMap(([, name]) => name ?? []))),
 ];
 
@@ -54,7 +54,7 @@ export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): T
     // A variable that is passed by its name alone may be a secret with any characters.
     if (process.env[name] === value && !value.includes(LISTEN)) continue;
     const file = value.startsWith('@') ? fileOf(value.slice(1)) : undefined;
-    if (file && (hasOwnServers || namesIn([file.text]).length > 0)) files[name] = file;
+    if (file && (hasOwnServers || placeholderNamesIn([file.text]).length > 0)) files[name] = file;
     else if (!hasOwnServers || !value.startsWith('@')) variables[name] = value;
     else
       throw new UsageError(`--env ${name}: its value begins with @, and there is no file of that name`, {
@@ -65,7 +65,7 @@ export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): T
 };
 
 /** All texts that the program itself gets. */
-export const textsOf = (source: Source | undefined, { variables, files }: Templates): string[] => [
+export const templateTextsOf = (source: Source | undefined, { variables, files }: Templates): string[] => [
   ...(source?.kind === 'program' ? source.command : []),
   ...Object.values(variables),
   ...Object.values(files).map(({ text }) => text),

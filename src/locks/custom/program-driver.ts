@@ -10,7 +10,7 @@ import { within } from '../../model/deadline.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { EndedError, type LockDriver } from './driver.ts';
-import { LineSplitter } from './line-splitter.ts';
+import { OutputSplitter } from './line-splitter.ts';
 import { OutputTail } from './output-tail.ts';
 import { ProgramAsker } from './program-asker.ts';
 import { type ProgramMessage, parseMessage } from './program-message.ts';
@@ -57,12 +57,12 @@ export class ProgramDriver implements LockDriver {
     this.#child = asRunningProgram(spawn(program, rest, { env: { ...options.environment }, stdio: 'pipe' }));
     const { stdin, stdout, stderr } = this.#child;
     stdin?.on('error', () => {}); // a program that no longer reads is noticed by its next message, or by its end
-    const lines = new LineSplitter();
+    const lines = new OutputSplitter();
     stdout?.on('data', (chunk: Buffer) => {
       for (const line of lines.push(chunk)) this.#line(line);
       this.#flush();
     });
-    const errorLines = new LineSplitter();
+    const errorLines = new OutputSplitter();
     stderr?.on('data', (chunk: Buffer) => {
       for (const line of errorLines.push(chunk)) this.#log(line);
       this.#flush();

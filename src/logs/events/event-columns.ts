@@ -26,13 +26,13 @@ export const EVENT_TYPES = [
 ] as const;
 export type LogEventType = (typeof EVENT_TYPES)[number];
 
-export interface Moment {
+export interface LogMoment {
   readonly line: number;
   /** Since the first time of all logs. 0 without a time. */
   readonly at: Nanos;
 }
 
-export interface NamedEvent extends Moment {
+export interface NamedEvent extends LogMoment {
   readonly type: LogEventType;
   readonly who: string;
   readonly key: string;

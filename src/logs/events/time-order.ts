@@ -121,7 +121,7 @@ export class TimeOrder {
     return places.sort((one, other) => (by[one] ?? 0) - (by[other] ?? 0) || sign * (one - other));
   }
 
-  /** Of a worker whose lines go back in time, only what came before counts. */
+  /** If a worker's timestamps jump back, only its lines before the jump count. */
   #interruptLate(places: Uint32Array): void {
     const { who, at, line, types } = this.#events;
     const latest = new Map<number, number>();

@@ -7,7 +7,7 @@ import type { LogLine } from '../time/chronology.ts';
 import type { LogFile } from './log-files.ts';
 
 const LONGEST = 400;
-/** Of an object in JSON whose lines are broken. */
+/** A quote of a JSON object that spans lines ends after this many. */
 const MOST_LINES = 25;
 
 /** The quote of each line. */

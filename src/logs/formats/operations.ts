@@ -3,9 +3,9 @@
  * acquisition until the release is asked for: from then on the lock may be free.
  */
 
-import type { Moment } from '../events/event-columns.ts';
+import type { LogMoment } from '../events/event-columns.ts';
 import { changeInField } from '../wording/field-values.ts';
-import type { Change } from '../wording/statement.ts';
+import type { LoggedChange } from '../wording/statement.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
 import type { LogRecord } from './log-record.ts';
 
@@ -19,7 +19,7 @@ export const isJepsen = (line: string): boolean => JEPSEN_LINE.test(line) || EDN
 interface Step {
   readonly process: string;
   readonly type: string;
-  readonly change: Change | undefined;
+  readonly change: LoggedChange | undefined;
   readonly key: string;
   readonly time: string | undefined;
 }
@@ -40,7 +40,7 @@ const stepIn = (line: string): Step | undefined => {
 export class JepsenReader implements LineReader {
   readonly #output: ReaderOutput;
   /** Releases without an answer yet, by process. */
-  readonly #releases = new Map<string, Step & Moment>();
+  readonly #releases = new Map<string, Step & LogMoment>();
   #line = 0;
 
   constructor(output: ReaderOutput) {
@@ -72,7 +72,7 @@ export class JepsenReader implements LineReader {
   }
 }
 
-const momentOf = ({ process, key, line, at }: Step & Moment) => ({ who: process, key, line, at });
+const momentOf = ({ process, key, line, at }: Step & LogMoment) => ({ who: process, key, line, at });
 
 export const isOperation = (record: LogRecord): boolean => ['ClientId', 'Call', 'Return'].every((name) => record[name] !== undefined);
 

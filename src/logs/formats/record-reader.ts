@@ -5,8 +5,8 @@ import { type LineReader, lineIn } from './line-reader.ts';
 import { ADDED, type LogRecord } from './log-record.ts';
 import type { RecordMaker } from './record-maker.ts';
 
-export const LAYOUTS = ['lines', 'table', 'objects'] as const;
-export type Layout = (typeof LAYOUTS)[number];
+export const LOG_LAYOUTS = ['lines', 'table', 'objects'] as const;
+export type LogLayout = (typeof LOG_LAYOUTS)[number];
 
 /** `text`: the entry as it stands in the log. */
 export type SeeRecord = (record: LogRecord, line: number, text: string) => void;
@@ -14,7 +14,7 @@ export type SeeRecord = (record: LogRecord, line: number, text: string) => void;
 /** A quick look: most lines of most logs are about something else. */
 type LineFilter = (text: string) => boolean;
 
-export const recordReader = (layout: Layout, maker: RecordMaker, see: SeeRecord, mayMatter: LineFilter): LineReader => {
+export const recordReader = (layout: LogLayout, maker: RecordMaker, see: SeeRecord, mayMatter: LineFilter): LineReader => {
   if (layout === 'table') return new TableReader(maker, see);
   return layout === 'objects' ? new ObjectReader(maker, see) : new TextReader(maker, see, mayMatter);
 };

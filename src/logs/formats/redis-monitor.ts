@@ -4,7 +4,7 @@
  */
 
 import { type Nanos, nanos } from '../../model/time.ts';
-import type { Moment } from '../events/event-columns.ts';
+import type { LogMoment } from '../events/event-columns.ts';
 import { wordSet } from '../wording/tokens.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
 
@@ -36,15 +36,15 @@ const TOKENS_KEPT = 100_000;
 /** A script, and the commands that it ran. */
 interface Script {
   readonly client: string;
-  readonly moment: Moment;
+  readonly moment: LogMoment;
   readonly keys: readonly string[];
   readonly tokens: readonly string[];
   readonly commands: (readonly string[])[];
 }
 
-export class MonitorReader implements LineReader {
+export class MonitorLogReader implements LineReader {
   readonly #output: ReaderOutput;
-  /** Who has each key, as far as the commands tell. */
+  /** The holder of each key, as far as the commands tell. */
   readonly #locks = new Map<string, Lock>();
   /** Holders whose key is gone. They may not know it. */
   readonly #former = new Map<string, Lock[]>();
@@ -79,7 +79,7 @@ export class MonitorReader implements LineReader {
     if (script) for (const key of script.keys) this.#conclude(script, key);
   }
 
-  #run([name = '', ...words]: readonly string[], client: string, moment: Moment, database: string): void {
+  #run([name = '', ...words]: readonly string[], client: string, moment: LogMoment, database: string): void {
     const [key = '', value = '', third = ''] = words;
     const lock = this.#locks.get(database + key);
     const options = words.slice(2).map((word) => word.toUpperCase());
@@ -112,7 +112,7 @@ export class MonitorReader implements LineReader {
   }
 
   /** `SET … IFEQ` and `SET … XX` change nothing once the key has expired or has another token. */
-  #renew(key: string, { token, next, options }: Renewal, moment: Moment): void {
+  #renew(key: string, { token, next, options }: Renewal, moment: LogMoment): void {
     const lock = this.#locks.get(key);
     if (lock?.token !== token || lock.until <= moment.at) return;
     lock.token = next;
@@ -120,7 +120,7 @@ export class MonitorReader implements LineReader {
   }
 
   /** A release by token. It ends the work of that token's holder, whether or not the key is still its own. */
-  #deleteIf(key: string, token: string, moment: Moment): void {
+  #deleteIf(key: string, token: string, moment: LogMoment): void {
     const lock = this.#locks.get(key);
     if (lock?.token === token) {
       this.#locks.delete(key);
@@ -132,7 +132,7 @@ export class MonitorReader implements LineReader {
     this.#forget(key, (former) => former.token === token, moment);
   }
 
-  #grant(key: string, lock: Lock, moment: Moment): void {
+  #grant(key: string, lock: Lock, moment: LogMoment): void {
     if (this.#tokens.size >= TOKENS_KEPT) this.#tokens.clear();
     this.#tokens.add(lock.token);
     const current = this.#locks.get(key);
@@ -147,13 +147,13 @@ export class MonitorReader implements LineReader {
     this.#output.add({ type: 'enter', who: lock.who, key, ...moment, ...(lock.until !== NEVER && { until: lock.until }) });
   }
 
-  #extend(key: string, lock: Lock, moment: Moment, lease: Nanos): void {
+  #extend(key: string, lock: Lock, moment: LogMoment, lease: Nanos): void {
     lock.until = moment.at + lease;
     this.#output.add({ type: 'extend', who: lock.who, key, ...moment, until: lock.until });
   }
 
   /** A client that deletes a key has finished its work, even if the key is another client's. */
-  #delete(key: string, client: string, moment: Moment): void {
+  #delete(key: string, client: string, moment: LogMoment): void {
     const lock = this.#locks.get(key);
     this.#locks.delete(key);
     if (lock?.who === client) this.#tell('exit', key, client, moment);
@@ -205,7 +205,7 @@ export class MonitorReader implements LineReader {
     this.#former.set(key, [...(this.#former.get(key) ?? []), lock]);
   }
 
-  #forget(key: string, which: (lock: Lock) => boolean, moment: Moment, type: 'left' | 'abandon' = 'left'): void {
+  #forget(key: string, which: (lock: Lock) => boolean, moment: LogMoment, type: 'left' | 'abandon' = 'left'): void {
     const former = this.#former.get(key) ?? [];
     for (const lock of former.filter(which)) this.#tell(type, key, lock.who, moment);
     const others = former.filter((lock) => !which(lock));
@@ -213,7 +213,7 @@ export class MonitorReader implements LineReader {
     else this.#former.delete(key);
   }
 
-  #tell(type: 'exit' | 'left' | 'undo' | 'abandon', key: string, who: string, moment: Moment): void {
+  #tell(type: 'exit' | 'left' | 'undo' | 'abandon', key: string, who: string, moment: LogMoment): void {
     this.#output.add({ type, who, key, ...moment });
   }
 }

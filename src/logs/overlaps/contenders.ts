@@ -1,5 +1,5 @@
 /** Finds out whether two workers wanted the same lock. A refusal or a follower's line shows that as well as a hold. */
-export class Contenders {
+export class LoggedContenders {
   /** By lock: the first worker with a line about it. */
   readonly #firstOf = new Map<string, string>();
   /** By worker: whether one of its lines names a lock. */

@@ -14,13 +14,13 @@ import { Calendar } from '../time/calendar.ts';
 import { Chronology, type LogLine, type TimedLog } from '../time/chronology.ts';
 import type { Epoch } from '../time/log-times.ts';
 import { AnonymousRuns } from './anonymous-runs.ts';
-import { Contenders } from './contenders.ts';
+import { LoggedContenders } from './contenders.ts';
 import { Deliveries } from './deliveries.ts';
 import { OverlapFinder } from './overlap-finder.ts';
 import { RepeatFinder } from './repeat-finder.ts';
 
 /** Clocks synchronized by NTP differ by less than this. */
-export const CLOCK_ERROR: Nanos = nanos(50);
+export const NTP_ERROR: Nanos = nanos(50);
 
 export interface JudgeLogsOptions extends ReadingOptions {
   /** By how much the clocks behind the logs may differ. Default: 50 ms, and none for a history that one clock has timed. */
@@ -141,7 +141,7 @@ const judgeBy = async (
   const firstTimes = readings.flatMap(({ firstTime }) => firstTime?.millis ?? []);
   const zero = firstTimes.length === 0 ? 0 : Math.min(...firstTimes);
   const events = streamsOf(sources, readings, { by, zero });
-  const { clockError = isOneClock ? 0 : CLOCK_ERROR, zone, permits = 1, ttl, oncePer } = options;
+  const { clockError = isOneClock ? 0 : NTP_ERROR, zone, permits = 1, ttl, oncePer } = options;
   const timed = readings.map(
     ({ precision, firstTime }, log): TimedLog => ({
       precision,
@@ -170,7 +170,7 @@ const judgeBy = async (
   const deliveries = period === EVER && options.key === undefined ? new Deliveries() : undefined;
   const [workers, keys] = [new NameList(), new NameList()];
   const runs = options.who === '' ? new AnonymousRuns() : undefined;
-  const contenders = readings[0]?.wording.sources.some(isContested) ? new Contenders() : undefined;
+  const contenders = readings[0]?.wording.sources.some(isContested) ? new LoggedContenders() : undefined;
   const span: { first?: LogLine; last?: LogLine } = {};
   await mergeEvents(
     events.map((log) => log.batches()),

@@ -6,17 +6,17 @@ import type { LogEventType } from '../events/event-columns.ts';
 import type { Calendar } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
 
-export interface Turn {
+export interface LoggedTurn {
   readonly who: string;
   readonly enter: LogLine;
 }
 
 export interface Repeat {
   readonly key: string;
-  readonly turns: readonly [Turn, Turn];
+  readonly turns: readonly [LoggedTurn, LoggedTurn];
 }
 
-interface LatestTurn extends Turn {
+interface LatestTurn extends LoggedTurn {
   readonly period: number;
   /** How often the work began before, and the longest time between two starts. */
   readonly earlier: number;

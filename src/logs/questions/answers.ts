@@ -6,7 +6,7 @@ import { type JudgedLogs, type JudgeLogsOptions, judgeLogs } from '../overlaps/j
 import type { AskedRoles } from '../reading/asked-roles.ts';
 
 /** Options as they are typed. Each replaces the one of its name. */
-export interface Answer extends AskedRoles {
+export interface SuggestedOptions extends AskedRoles {
   readonly source?: string;
   readonly oncePer?: string;
   readonly clockError?: '0ms';
@@ -15,10 +15,13 @@ export interface Answer extends AskedRoles {
 export interface Suggestion {
   /** What must be true: `If all lines are about one lock`. */
   readonly conditions: readonly string[];
-  readonly answer: Answer;
+  readonly answer: SuggestedOptions;
 }
 
-export const withAnswer = <Options extends JudgeLogsOptions>(options: Options, { oncePer, clockError, ...roles }: Answer): Options => ({
+export const withAnswer = <Options extends JudgeLogsOptions>(
+  options: Options,
+  { oncePer, clockError, ...roles }: SuggestedOptions,
+): Options => ({
   ...options,
   ...roles,
   ...(oncePer !== undefined && { oncePer: parsePeriod(oncePer) }),
@@ -26,11 +29,15 @@ export const withAnswer = <Options extends JudgeLogsOptions>(options: Options, {
 });
 
 /** Whether the answer changes the command that was run. */
-export const isNew = (answer: Answer, options: JudgeLogsOptions): boolean =>
-  Object.entries(answer).some(([name, value]) => String(value) !== String(options[name as keyof Answer]));
+export const isNew = (answer: SuggestedOptions, options: JudgeLogsOptions): boolean =>
+  Object.entries(answer).some(([name, value]) => String(value) !== String(options[name as keyof SuggestedOptions]));
 
 /** @returns undefined if the options do not fit these logs */
-export const trial = async (files: readonly LogFile[], options: JudgeLogsOptions, answer: Answer): Promise<JudgedLogs | undefined> => {
+export const trial = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  answer: SuggestedOptions,
+): Promise<JudgedLogs | undefined> => {
   try {
     return await judgeLogs(files, withAnswer(options, answer));
   } catch (error) {

@@ -13,7 +13,7 @@ import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import { hasEvents } from '../sources/log-source.ts';
 import { logVerdict, possibleKeyOf, quotedLines } from '../verdict/log-verdict.ts';
 import { hasOnlyCopies } from '../verdict/one-sided-logs.ts';
-import { type Answer, isNew, ONE_LOCK, type Suggestion, trial, withAnswer } from './answers.ts';
+import { isNew, ONE_LOCK, type SuggestedOptions, type Suggestion, trial, withAnswer } from './answers.ts';
 import { doubledMessages } from './doubled-messages.ts';
 import { hintsIn } from './hints.ts';
 import { type MessageShape, surveyMessages } from './message-shapes.ts';
@@ -22,7 +22,7 @@ import { byRelevance, optionsFor, type Picks, proposedPicks } from './picked-mes
 
 export interface ExamineOptions extends JudgeLogsOptions {
   readonly expectation: Expectation;
-  /** Of redlock-chaos. */
+  /** The version of redlock-chaos. */
   readonly version: string;
 }
 
@@ -69,7 +69,7 @@ const OWN_RUNS: Suggestion = {
 const OWN_LOGS: Suggestion = { conditions: ['each log is of another worker'], answer: { who: ADDED.file } };
 
 /** `answer`: it keeps these names apart. */
-const oneOrSeveral = (names: readonly string[], answer: Answer): Suggestion[] => {
+const oneOrSeveral = (names: readonly string[], answer: SuggestedOptions): Suggestion[] => {
   const several = { conditions: [`${names.slice(0, 2).join(' and ')} are different locks or jobs`], answer };
   return names.every((name) => TOKEN.test(name)) ? [ONE_LOCK, several] : [several, ONE_LOCK];
 };
@@ -156,7 +156,7 @@ const messageQuestion = async (files: readonly LogFile[], options: JudgeLogsOpti
   );
   const suggestions: Suggestion[] = [];
   for (const all of optionsFor(proposed)) {
-    const answer: Answer = Object.fromEntries(changes.map((change) => [change, all[change]]));
+    const answer: SuggestedOptions = Object.fromEntries(changes.map((change) => [change, all[change]]));
     suggestions.push(...(await tried(files, options, { conditions, answer }, isWork)));
   }
   return suggestions.length === 0 ? { ...list, suggestions: settings(judged, options) } : { ...list, proposed, suggestions };

@@ -8,21 +8,21 @@ import { entryReader, hasPatterns } from '../reading/entries.ts';
 import type { LogReading } from '../reading/log-reading.ts';
 import { lockChangeIn } from '../reading/roles.ts';
 import { LogTimes } from '../time/log-times.ts';
-import type { Change } from '../wording/statement.ts';
+import type { LoggedChange } from '../wording/statement.ts';
 import { isHint } from './hints.ts';
 
 /** A word of a message, or the first values of a part that varies. */
-export type Part = string | ReadonlySet<string>;
+export type MessagePart = string | ReadonlySet<string>;
 
 export interface MessageShape {
-  readonly parts: readonly Part[];
+  readonly parts: readonly MessagePart[];
   readonly count: number;
   /** The text of its first line. */
   readonly example: string;
   /** Set if the message is the whole value of this field. */
   readonly field?: string;
   /** What its lines are read as already. */
-  readonly change?: Change;
+  readonly change?: LoggedChange;
 }
 
 export interface Survey {
@@ -64,10 +64,10 @@ interface Draft extends Omit<MessageShape, 'parts' | 'count'> {
   count: number;
 }
 
-const nameOf = (parts: readonly Part[], masked = -1): string =>
+const nameOf = (parts: readonly MessagePart[], masked = -1): string =>
   parts.map((part, at) => (typeof part === 'string' && at !== masked ? part : '\n')).join(' ');
 
-const merge = (into: Draft, parts: readonly Part[], count: number): void => {
+const merge = (into: Draft, parts: readonly MessagePart[], count: number): void => {
   into.count += count;
   for (const [at, part] of parts.entries()) {
     const own = into.parts[at] ?? '';

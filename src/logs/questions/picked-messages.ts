@@ -2,13 +2,13 @@
 import { ASKED_CHANGES, type AskedChange, type AskedRoles } from '../reading/asked-roles.ts';
 import { escapePattern, isTemplate, slotValue, templatePattern } from '../wording/template.ts';
 import { type Hints, hintsIn } from './hints.ts';
-import type { MessageShape, Part } from './message-shapes.ts';
+import type { MessagePart, MessageShape } from './message-shapes.ts';
 
 export type Picks = Partial<Readonly<Record<AskedChange, readonly MessageShape[]>>>;
 
 export const hintsOf = ({ parts }: MessageShape): Hints => hintsIn(parts.filter((part) => typeof part === 'string').join(' '));
 
-const valuesOf = (part: Part): string[] => (typeof part === 'string' ? [] : [...part].map(slotValue));
+const valuesOf = (part: MessagePart): string[] => (typeof part === 'string' ? [] : [...part].map(slotValue));
 
 /** What a message ends in, such as `in {*}`, says nothing and may be missing in other lines. */
 const EMPTY_END = /(?: (?:\{\*\}|at|in|after|for|to|with|on|of|from|:))*[.,:]*$/;

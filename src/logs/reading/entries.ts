@@ -3,7 +3,7 @@ import { type LogFile, writerOf } from '../files/log-files.ts';
 import type { LineReader } from '../formats/line-reader.ts';
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 import { RecordMaker } from '../formats/record-maker.ts';
-import { type Layout, recordReader } from '../formats/record-reader.ts';
+import { type LogLayout, recordReader } from '../formats/record-reader.ts';
 import { hasEvents, type LogSource, mayBeOf, namesLocks, sourceStatements } from '../sources/log-source.ts';
 import type { LogTimes } from '../time/log-times.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
@@ -20,7 +20,7 @@ export interface Wording {
 }
 
 export interface EntryOptions {
-  readonly layout: Layout;
+  readonly layout: LogLayout;
   readonly times: LogTimes;
   readonly wording: Wording;
   /** A quick look for plain wording: most lines of most logs are about something else. */

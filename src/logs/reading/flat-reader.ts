@@ -12,7 +12,7 @@ import { FlatJson } from '../formats/flat-json.ts';
 import type { LineReader } from '../formats/line-reader.ts';
 import { announcesRelease, changeInMessage, isCount, isVague, LONGEST_MESSAGE } from '../wording/field-values.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
-import { NO_NAME, OUTCOMES, type Roles } from './roles.ts';
+import { NO_NAME, OUTCOME_FIELDS, type Roles } from './roles.ts';
 
 export interface FlatReaderOptions {
   readonly roles: Roles;
@@ -34,7 +34,7 @@ export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined && who.length === 1 && [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
 
 /** Fields that change what a lock event means. They may first appear long after the sample. */
-const QUALIFIERS = [...OUTCOMES, ...CLAIM_FIELDS];
+const QUALIFIERS = [...OUTCOME_FIELDS, ...CLAIM_FIELDS];
 const QUALIFIER_IN_TEXT = new RegExp(`\\b(?:${QUALIFIERS.join('|')})=`, 'i');
 
 /** In place of the type of an event. */

@@ -2,7 +2,7 @@
 
 import { ADDED, isAdded, type LogRecord, WORDS, WORDS_AFTER } from '../formats/log-record.ts';
 import { changeInField, mentionsLock } from '../wording/field-values.ts';
-import type { Change } from '../wording/statement.ts';
+import type { LoggedChange } from '../wording/statement.ts';
 import { changeIn, named, namesOf, namesWorker, type Sample, USUAL, whoIn } from './roles.ts';
 import { isThreadName } from './workers.ts';
 
@@ -78,7 +78,7 @@ const isCounted = (enters: readonly Sample[], who: readonly string[]): boolean =
 
 /** Whether most of the values with which somebody enters come again when somebody leaves. */
 const isPaired = (samples: readonly Sample[], field: string, change: string): boolean => {
-  const valuesOf = (type: Change): Set<string | undefined> =>
+  const valuesOf = (type: LoggedChange): Set<string | undefined> =>
     new Set(samples.flatMap(({ record }) => (changeIn(record, change) === type ? [record[field]] : [])));
   const [entered, left] = [valuesOf('enter'), valuesOf('exit')];
   const pairs = [...entered].filter((value) => value !== undefined && left.has(value)).length;

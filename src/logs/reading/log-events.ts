@@ -11,7 +11,7 @@ import { type LineReader, lineIn, type ReaderOutput } from '../formats/line-read
 import { LogLines } from '../formats/log-lines.ts';
 import { ADDED, itemsOf, type LogRecord } from '../formats/log-record.ts';
 import { JepsenReader, operationReader } from '../formats/operations.ts';
-import { MonitorReader } from '../formats/redis-monitor.ts';
+import { MonitorLogReader } from '../formats/redis-monitor.ts';
 import type { ZoneChange } from '../time/calendar.ts';
 import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
 import { announcesRelease, isCount, mentionsLock } from '../wording/field-values.ts';
@@ -170,7 +170,7 @@ export class LogEvents implements LogStream {
       },
       timeIn: (text) => this.#timeIn(text),
     };
-    if (format === 'monitor') return new MonitorReader(output);
+    if (format === 'monitor') return new MonitorLogReader(output);
     if (format === 'jepsen') return new JepsenReader(output);
     const see = format === 'operations' ? operationReader(output) : this.#seeEntry;
     const reader = entryReader(this.#source, { layout, times: this.#times, wording }, see);

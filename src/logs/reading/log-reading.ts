@@ -4,7 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
-import type { Layout } from '../formats/record-reader.ts';
+import type { LogLayout } from '../formats/record-reader.ts';
 import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import type { LogSource } from '../sources/log-source.ts';
 import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
@@ -20,7 +20,7 @@ import { datesIn, looksPasted } from './unread-order.ts';
 import { whoFields } from './workers.ts';
 
 export interface ReadingOptions extends AskedRoles {
-  /** Of times without a time zone, and of the calendar. */
+  /** The time zone for calendar periods, and for timestamps that name none. */
   readonly zone?: string;
   /** The user's own sources, which are tried before the known ones. */
   readonly sources?: readonly LogSource[];
@@ -31,10 +31,10 @@ export interface ReadingOptions extends AskedRoles {
 /** How to read one log. Plain data, so that another thread can do it. */
 export interface LogReading {
   readonly format: Format;
-  readonly layout: Layout;
+  readonly layout: LogLayout;
   /** What people call the format. */
   readonly formatName: string;
-  /** Of each program that writes to this log. Empty if no line was recognised, and for formats that need none. */
+  /** The field roles of each program in this log. Empty if no line was recognised, and for formats that need none. */
   readonly roles: readonly Roles[];
   /** Some logs have the same lines. */
   readonly hasCopies: boolean;

@@ -2,14 +2,14 @@
 
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
 import { changeInMessage, isVague } from '../wording/field-values.ts';
-import type { Change } from '../wording/statement.ts';
+import type { LoggedChange } from '../wording/statement.ts';
 
 /** Plain data, so that another thread can read the rest of the log. */
 export interface Roles {
   /** The field that says `acquired` or `released`. */
   readonly change: string;
   /** The changes that this log states explicitly. Vague words for them, such as `got request`, are about something else. */
-  readonly explicit: readonly Change[];
+  readonly explicit: readonly LoggedChange[];
   /** Undefined if the log is about one lock. */
   readonly key?: string;
   /** Together they name a worker. Empty if nothing in the log does. */
@@ -48,19 +48,19 @@ export const HOSTS = words(
 );
 export const PROCESSES = words('pid processid process procid');
 export const THREADS = words('tid thread threadname threadid goroutine');
-export const OUTCOMES = words('ok success succeeded acquired obtained locked granted result outcome status');
+export const OUTCOME_FIELDS = words('ok success succeeded acquired obtained locked granted result outcome status');
 
 const REFUSED = /^(?:false|0|no|fail|failed|failure|denied|refused|rejected|timeout|busy|error)$/i;
 
 export const namesWorker = (field: string): boolean => rankIn([...WORKERS, ...HOSTS, ...PROCESSES, ...THREADS], field) !== -1;
 
-export const isOutcome = (field: string): boolean => !field.includes(' ') && rankIn(OUTCOMES, field) !== -1;
+export const isOutcome = (field: string): boolean => !field.includes(' ') && rankIn(OUTCOME_FIELDS, field) !== -1;
 
 /** Whether another field says that nothing has changed: `"event":"acquire","ok":false`. */
 export const isRefused = (record: LogRecord): boolean =>
   record[ADDED.ifHeld] !== undefined || Object.keys(record).some((field) => REFUSED.test(record[field] ?? '') && isOutcome(field));
 
-/** Of so many samples a field is expected: some lines are broken, or lack it. */
+/** The share of samples that must have a field. Some lines are broken, or lack it. */
 export const USUAL = 0.7;
 
 /** The field that says most often both that a lock was acquired and that it was released. */
@@ -91,20 +91,20 @@ export const changeField = (samples: readonly Sample[]): string | undefined => {
   return best?.[0];
 };
 
-export const changeIn = (record: LogRecord, field: string): Change | undefined => {
+export const changeIn = (record: LogRecord, field: string): LoggedChange | undefined => {
   const value = record[field];
   if (value === undefined) return undefined;
-  if (field === ADDED.change || field === ADDED.vagueChange || field === ADDED.asked.change) return value as Change;
+  if (field === ADDED.change || field === ADDED.vagueChange || field === ADDED.asked.change) return value as LoggedChange;
   return changeInMessage(value);
 };
 
 /** The change that an entry states, unless its words are vaguer than those with which this log states it. */
-export const lockChangeIn = (record: LogRecord, roles: Pick<Roles, 'change' | 'explicit'>): Change | undefined => {
+export const lockChangeIn = (record: LogRecord, roles: Pick<Roles, 'change' | 'explicit'>): LoggedChange | undefined => {
   const change = changeIn(record, roles.change);
   return change && !isAdded(roles.change) && roles.explicit.includes(change) && isVague(record[roles.change] ?? '') ? undefined : change;
 };
 
-export const explicitChanges = (samples: readonly Sample[], field: string): Change[] => [
+export const explicitChanges = (samples: readonly Sample[], field: string): LoggedChange[] => [
   ...new Set(samples.flatMap(({ record }) => (isVague(record[field] ?? '') ? [] : (changeIn(record, field) ?? [])))),
 ];
 

@@ -5,7 +5,7 @@ import { lineIn } from '../formats/line-reader.ts';
 import { LogLines } from '../formats/log-lines.ts';
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
 import { isJepsen, isOperation } from '../formats/operations.ts';
-import { hasTable, type Layout } from '../formats/record-reader.ts';
+import { hasTable, type LogLayout } from '../formats/record-reader.ts';
 import { MONITOR_LINE } from '../formats/redis-monitor.ts';
 import { LogTimes } from '../time/log-times.ts';
 import { changeInField, isVague } from '../wording/field-values.ts';
@@ -22,7 +22,7 @@ const MOST_OTHERS = 20_000;
 
 interface Recognised {
   readonly format: Format;
-  readonly layout: Layout;
+  readonly layout: LogLayout;
   readonly firstLine: string;
 }
 

@@ -1,5 +1,5 @@
 /** A program whose messages are known, and how they are found in a line. */
-import type { Change, FindStatement, Statement } from '../wording/statement.ts';
+import type { FindStatement, LoggedChange, Statement } from '../wording/statement.ts';
 import { escapePattern, literalsOf, slotValue, templatePattern } from '../wording/template.ts';
 
 /** In the order in which they are tried. */
@@ -31,7 +31,7 @@ export interface LogSource extends Partial<Readonly<Record<MessageKind, readonly
   readonly origin?: string;
 }
 
-const CHANGES: Readonly<Record<MessageKind, Change | undefined>> = {
+const CHANGES: Readonly<Record<MessageKind, LoggedChange | undefined>> = {
   ignore: undefined,
   refused: 'refused',
   outside: 'outside',

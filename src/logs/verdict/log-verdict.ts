@@ -21,7 +21,7 @@ export interface LogVerdictOptions {
   readonly expectation: Expectation;
   /** What a second reading of the logs leaves open. It prevents a pass. */
   readonly openQuestion?: string;
-  /** Of redlock-chaos. */
+  /** The version of redlock-chaos. */
   readonly version: string;
 }
 

@@ -1,8 +1,8 @@
 /** Reads fields such as `event` or `msg`, whose value is the name of an event or a short message. */
 import { plainStatementIn } from './plain-wording.ts';
-import type { Change } from './statement.ts';
+import type { LoggedChange } from './statement.ts';
 import { wordSet, wordsIn } from './tokens.ts';
-import { BASE_VERBS, DENIALS, KINDS, NOUNS, OTHER_LOCKS, OTHER_THINGS, REVERSALS, SUCCESS, VERBS } from './vocabulary.ts';
+import { BASE_VERBS, DENIALS, NOUNS, OTHER_LOCKS, OTHER_THINGS, QUALIFIERS, REVERSALS, SUCCESS, VERBS } from './vocabulary.ts';
 
 /** With one of these in the name of an event, nothing has changed yet, or never will. */
 const UNDONE = new Set([
@@ -19,7 +19,7 @@ const [MOST_WORDS, LONGEST] = [4, 60];
 export const LONGEST_MESSAGE = 8_192;
 
 /** `lock.acquired`, `ACQUIRE` and `got request` all name a change. */
-export const changeInField = (value: string): Change | undefined => {
+export const changeInField = (value: string): LoggedChange | undefined => {
   const words = value.length > LONGEST ? [] : wordsIn(value);
   if (words.length > MOST_WORDS || words.some((word) => UNDONE.has(word)) || value.includes('0/')) return undefined;
   const changes = words.map((word) => VERBS.get(word) ?? BASE_VERBS.get(word));
@@ -28,17 +28,17 @@ export const changeInField = (value: string): Change | undefined => {
   return changes.includes('enter') || words.join() === 'lock' ? 'enter' : undefined;
 };
 
-const explicitIn = (value: string): Change | undefined => {
+const explicitIn = (value: string): LoggedChange | undefined => {
   const statement = value.length > LONGEST_MESSAGE ? plainStatementIn(value.slice(0, LONGEST_MESSAGE)) : plainStatementIn(value);
   return statement?.isVague || statement?.isIfHeld ? undefined : statement?.change;
 };
 
 /** The same in a field that may have a whole sentence. */
-export const changeInMessage = (value: string): Change | undefined => explicitIn(value) ?? changeInField(value);
+export const changeInMessage = (value: string): LoggedChange | undefined => explicitIn(value) ?? changeInField(value);
 
 /** Whether a value with a verb may be about anything: `got request`, `connection released`. A verb alone is not vague. */
 export const isVague = (value: string): boolean => {
-  const words = wordsIn(value.slice(0, LONGEST_MESSAGE)).filter((word) => !SUCCESS.has(word) && !KINDS.has(word));
+  const words = wordsIn(value.slice(0, LONGEST_MESSAGE)).filter((word) => !SUCCESS.has(word) && !QUALIFIERS.has(word));
   const isEventName = !value.trim().includes(' ') && words.some((word) => NOUNS.has(word) || word === 'resource');
   return words.length > 1 && !isEventName && explicitIn(value) === undefined;
 };

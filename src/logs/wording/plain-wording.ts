@@ -1,17 +1,17 @@
 /** Reads the only sentences that decide by themselves: `acquired lock X` and `lock X acquired`, with nothing that could turn them round. */
-import type { Change, Statement } from './statement.ts';
+import type { LoggedChange, Statement } from './statement.ts';
 import { type Token, tokensOf, wordSet } from './tokens.ts';
 import {
   AUXILIARIES,
   BASE_VERBS,
   CONNECTORS,
   DENIALS,
-  KINDS,
   LEADING,
   NO_NAMES,
   NOUNS,
   OTHER_LOCKS,
   OTHER_THINGS,
+  QUALIFIERS,
   REVERSALS,
   SUCCESS,
   VERBS,
@@ -22,7 +22,7 @@ type Tokens = readonly Token[];
 
 /** A statement whose ends and names are places among the tokens. */
 interface Phrase extends Pick<Statement, 'isVague' | 'isKind' | 'isLeading' | 'isIfHeld'> {
-  readonly change: Change;
+  readonly change: LoggedChange;
   readonly first: number;
   readonly last: number;
   readonly names: readonly number[];
@@ -62,15 +62,16 @@ const endOf = (tokens: Tokens, name: number | undefined, otherwise: number): num
   name === undefined ? otherwise : name + Number(wordAt(tokens, name - 1) === '(');
 
 /** A leader that has lost its leadership stops. A worker that has lost a lock may work on. */
-const changeOf = (verb: string, noun: string): Change | undefined => (verb === 'lost' && noun === 'leadership' ? 'exit' : VERBS.get(verb));
+const changeOf = (verb: string, noun: string): LoggedChange | undefined =>
+  verb === 'lost' && noun === 'leadership' ? 'exit' : VERBS.get(verb);
 
 /** `acquired the lock on orders`, `released shipping lock`, `acquire lock orders succeeded` */
 const verbFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   const verb = wordAt(tokens, first);
   if ((!VERBS.has(verb) && !BASE_VERBS.has(verb)) || tokens[first]?.endsClause) return undefined;
-  const next = skip(tokens, first + 1, KINDS);
+  const next = skip(tokens, first + 1, QUALIFIERS);
   const hasKind = !isNoun(tokens, next) && !WEAK_VERBS.has(verb) && isName(tokens, next) && !tokens[next]?.endsClause;
-  const noun = hasKind ? skip(tokens, next + 1, KINDS) : next;
+  const noun = hasKind ? skip(tokens, next + 1, QUALIFIERS) : next;
   if (!isNoun(tokens, noun)) return undefined;
   const [name] = nameAfter(tokens, noun);
   const last = endOf(tokens, name, noun);
@@ -121,7 +122,7 @@ const failedRelease = (tokens: Tokens, first: number): Phrase | undefined => {
   // `Not releasing` is a decision, and `ERROR Releasing` a level.
   const isOtherUse = wordAt(tokens, verb).endsWith('ing') && (wordAt(tokens, first) === 'not' || tokens[first]?.text === 'ERROR');
   if (!RELEASES.has(wordAt(tokens, verb)) || isOtherUse) return undefined;
-  const noun = skip(tokens, verb + 1, KINDS);
+  const noun = skip(tokens, verb + 1, QUALIFIERS);
   if (!isNoun(tokens, noun) && !wordAt(tokens, verb).startsWith('unlock')) return undefined;
   const before = isNoun(tokens, noun) ? noun : verb;
   const names = nameAfter(tokens, before);
@@ -162,7 +163,7 @@ const isReversal = (tokens: Tokens, at: number): boolean =>
     wordAt(tokens, at - 1) !== 'after' &&
     wordAt(tokens, at - 2) !== 'after');
 
-/** Of an object in memory, as Python's filelock writes it. */
+/** The memory address of an object, as Python's filelock writes it. */
 const ADDRESS = /^(?:\d{9,}|0x[\da-f]+)$/i;
 const MOST_WORDS = 4;
 

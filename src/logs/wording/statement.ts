@@ -4,7 +4,7 @@
  * `holds`: the worker has the lock now, even if the log lacks its entry. `inside`: a worker that entered earlier is still at work.
  * `outside`: the worker does not have the lock now. An earlier hold ended at an unknown time. `refused`: it asked for the lock in vain.
  */
-export type Change = 'enter' | 'exit' | 'holds' | 'inside' | 'outside' | 'refused';
+export type LoggedChange = 'enter' | 'exit' | 'holds' | 'inside' | 'outside' | 'refused';
 
 export interface Span {
   readonly from: number;
@@ -14,7 +14,7 @@ export interface Span {
 /** The part of a message that is about a lock. */
 export interface Statement extends Span {
   /** Absent if the words are known to change nothing. */
-  readonly change?: Change;
+  readonly change?: LoggedChange;
   /** The words have no noun for a lock: `acquired orders` may mean anything. */
   readonly isVague?: true;
   /** The name of the lock. */

@@ -2,14 +2,14 @@
  * The words of plain wording. Do not add the phrases of a product here: they belong in `sources/known-sources.ts`. A message that is neither
  * plain nor known is shown to the user.
  */
-import type { Change } from './statement.ts';
+import type { LoggedChange } from './statement.ts';
 import { wordSet } from './tokens.ts';
 
 export const NOUNS = wordSet('lock locks redlock filelock mutex lease semaphore leadership section');
 
-const verbs = (change: Change, words: string): [string, Change][] => [...wordSet(words)].map((word) => [word, change]);
+const verbs = (change: LoggedChange, words: string): [string, LoggedChange][] => [...wordSet(words)].map((word) => [word, change]);
 
-export const VERBS: ReadonlyMap<string, Change> = new Map([
+export const VERBS: ReadonlyMap<string, LoggedChange> = new Map([
   ...verbs('enter', 'acquired reacquired obtained granted gained regained secured locked entered got took'),
   ...verbs('exit', 'released releasing unlocked unlocking relinquished freed exited left dropped returned'),
   ...verbs('inside', 'lost renewed extended refreshed'),
@@ -19,7 +19,7 @@ export const VERBS: ReadonlyMap<string, Change> = new Map([
 export const WEAK_VERBS = wordSet('got took left dropped returned entered exited lost');
 
 /** They announce a change, and state one only as the name of an event or before `succeeded`. */
-export const BASE_VERBS: ReadonlyMap<string, Change> = new Map([
+export const BASE_VERBS: ReadonlyMap<string, LoggedChange> = new Map([
   ...verbs('enter', 'acquire obtain enter grant taken'),
   ...verbs('exit', 'release unlock exit leave free'),
 ]);
@@ -27,7 +27,7 @@ export const BASE_VERBS: ReadonlyMap<string, Change> = new Map([
 export const SUCCESS = wordSet('successfully successful success succeeded ok true done again');
 export const AUXILIARIES = wordSet('is was has been successfully now : - ,');
 /** Between a verb and its noun. */
-export const KINDS = wordSet('the a an its my our write exclusive distributed redis global advisory named critical');
+export const QUALIFIERS = wordSet('the a an its my our write exclusive distributed redis global advisory named critical');
 /** Between a noun and the name of the lock. */
 export const CONNECTORS = wordSet('the a an for on of named called name key id resource distributed redis = :');
 
@@ -53,7 +53,7 @@ export const OTHER_THINGS = wordSet('no timeout request response reply status st
 export const OTHER_LOCKS = wordSet('read shared reader stale expired orphaned');
 
 /** Leadership without a lock's name. */
-export const LEADING: readonly (readonly [words: readonly string[], change: Change])[] = [
+export const LEADING: readonly (readonly [words: readonly string[], change: LoggedChange])[] = [
   [['started', 'leading'], 'enter'],
   [['became', 'leader'], 'enter'],
   [['became', 'the', 'leader'], 'enter'],

@@ -10,11 +10,11 @@ import { breachedRun, FOREIGN_DELETE, failedRun } from '../breach.fixture.ts';
 import { RECORDED } from '../recorded.fixture.ts';
 import { reported } from '../reported.fixture.ts';
 import { result } from '../result.fixture.ts';
-import { jsonSchema } from './document-schema.ts';
+import { documentJsonSchema } from './document-schema.ts';
 import { renderJson } from './json.ts';
 
 /** With every field named: the published one lets later versions add some. */
-const strict = JSON.parse(JSON.stringify(jsonSchema()).replaceAll('"additionalProperties":{}', '"additionalProperties":false'));
+const strict = JSON.parse(JSON.stringify(documentJsonSchema()).replaceAll('"additionalProperties":{}', '"additionalProperties":false'));
 const faultsOf = (schema: object, document: unknown): string[] => {
   const ajv = new Ajv2020({ allErrors: true, allowUnionTypes: true });
   ajv.validate(schema, document);
@@ -22,7 +22,7 @@ const faultsOf = (schema: object, document: unknown): string[] => {
 };
 
 it('is what is published: else `npx vitest run --project unit src/report/formats/document-schema.test.ts -u`', async () => {
-  await expect(`${JSON.stringify(jsonSchema(), null, 2)}\n`).toMatchFileSnapshot('../../../docs/runs.schema.json');
+  await expect(`${JSON.stringify(documentJsonSchema(), null, 2)}\n`).toMatchFileSnapshot('../../../docs/runs.schema.json');
 });
 
 it('fits documents of now and of earlier runs, field by field', async () => {
@@ -45,13 +45,13 @@ it('fits documents of now and of earlier runs, field by field', async () => {
   const shard = { index: 1, total: 2, options: { seed: '7' }, runs: [{ scenario: 'failover', lock: 'redlock', trial: 1, shard: 2 }] };
   const document = JSON.parse(renderJson(reported({ runs, failure: 'interrupted by SIGTERM', shard })));
   expect(faultsOf(strict, document)).toEqual([]);
-  expect(faultsOf(jsonSchema(), { ...document, later: 1 })).toEqual([]);
+  expect(faultsOf(documentJsonSchema(), { ...document, later: 1 })).toEqual([]);
 });
 
 it('refuses what is none', () => {
   const document = JSON.parse(renderJson(reported()));
-  expect(faultsOf(jsonSchema(), { ...document, schema: 2 })).not.toEqual([]);
-  expect(faultsOf(jsonSchema(), { ...document, runs: [{ ...document.runs[0], verdict: 'fine' }] })).not.toEqual([]);
+  expect(faultsOf(documentJsonSchema(), { ...document, schema: 2 })).not.toEqual([]);
+  expect(faultsOf(documentJsonSchema(), { ...document, runs: [{ ...document.runs[0], verdict: 'fine' }] })).not.toEqual([]);
 });
 
 it('has the totals before everything that is long', () => {

@@ -5,7 +5,7 @@ import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
 import type { Witness } from '../../model/service.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { OUTCOMES, type Outcome } from '../scorecard/answers.ts';
+import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 
 /** Any string is valid, so that documents of later versions with new names still fit. */
@@ -216,7 +216,7 @@ const answer = z.looseObject({
   lock: z.string(),
   id: questionId,
   question: z.string().describe('in words, after "what if"'),
-  outcome: nameOf<Outcome>(`the first that applies: ${OUTCOMES.join(', ')}`),
+  outcome: nameOf<AnswerOutcome>(`the first that applies: ${OUTCOMES.join(', ')}`),
   accepted: z.exactOptional(z.literal(true).describe('every failure was accepted or expected')),
   text: z.string().describe('the answer for people, with the reason if it was not tested'),
   runs: z.array(count).describe('indexes into runs, from 0'),
@@ -276,4 +276,4 @@ export const documentSchema: z.ZodType<JsonDocument> = z
   .meta({ title: 'The JSON document of redlock-chaos' });
 
 /** The schema as docs/runs.schema.json has it. */
-export const jsonSchema = (): object => z.toJSONSchema(documentSchema);
+export const documentJsonSchema = (): object => z.toJSONSchema(documentSchema);

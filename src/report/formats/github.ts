@@ -1,6 +1,6 @@
 /** Annotations of a GitHub job: commands in its log that put an error at the top of its page. */
 import { plural } from '../../model/phrases.ts';
-import { reasonOf, shortTitleOf, storyOf } from '../outcome/run-in-words.ts';
+import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
 import { classInWords } from '../scorecard/scored-run.ts';
@@ -46,7 +46,7 @@ export const renderGithub = (reported: Reported): string => {
       .filter(({ status }) => status !== 'passed')
       .map(({ result, word, mistakes }) => ({
         title: `${shortTitleOf(result)}: ${word}`,
-        lines: [...new Set([reasonOf(result), ...classInWords(result, mistakes), ...storyOf(result, display.cwd)])],
+        lines: [...new Set([reasonOf(result), ...classInWords(result, mistakes), ...narrativeOf(result, display.cwd)])],
       })),
   ];
   const shown = errors.length > SHOWN ? errors.slice(0, SHOWN - 1) : errors;

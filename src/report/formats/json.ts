@@ -7,7 +7,7 @@ import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type TrialSummary } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
-import { answersOf, type Outcome, partsInWords } from '../scorecard/answers.ts';
+import { type AnswerOutcome, answersOf, partsInWords } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
@@ -51,7 +51,7 @@ export interface QuestionEntry {
   readonly lock: string;
   readonly id: QuestionId;
   readonly question: string;
-  readonly outcome: Outcome;
+  readonly outcome: AnswerOutcome;
   readonly accepted?: true;
   readonly text: string;
   /** Indexes into the document's `runs`. */
@@ -93,7 +93,7 @@ const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'ans
     : {};
 
 export interface JsonDocument extends Runs {
-  /** Of `test`. */
+  /** Present if the command was `test`. */
   readonly answer?: { readonly exitCode: number; readonly headline: string; readonly notes: readonly string[]; readonly pin?: string };
   readonly schema: number;
   readonly totals: Totals;

@@ -1,7 +1,7 @@
 /** JUnit XML for GitLab, Jenkins and GitHub's actions: a suite for each scenario, a test for each run. */
 
 import { EXIT } from '../../model/errors.ts';
-import { reasonOf, storyOf, titleOf } from '../outcome/run-in-words.ts';
+import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
 import { scorecardOf } from '../scorecard/scorecard.ts';
@@ -31,7 +31,7 @@ const testOf = ({ result: run, status, word, mistakes }: ScoredRun, cwd: string)
   seconds: durationOf(run) / 1_000,
   ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
   message: `${word}: ${reasonOf(run)}`,
-  lines: [...storyOf(run, cwd), ...classInWords(run, mistakes)],
+  lines: [...narrativeOf(run, cwd), ...classInWords(run, mistakes)],
 });
 
 const objectionsIn = (reported: Reported): TestCase[] =>

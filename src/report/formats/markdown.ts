@@ -3,12 +3,12 @@
 import { duration, plural } from '../../model/phrases.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
-import { shortTitleOf, storyOf } from '../outcome/run-in-words.ts';
+import { narrativeOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import type { Answer } from '../scorecard/answers.ts';
-import { type Entry, type SharedMistake, scenariosOf } from '../scorecard/entries.ts';
+import { type ScorecardEntry, type SharedMistake, scenariosOf } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
@@ -112,7 +112,7 @@ export const renderMarkdown = (reported: Reported): string => {
   const runs = groups.flatMap((group) => group.runs);
   const failed = runs.filter(({ status }) => status !== 'passed');
   const [inTable, withStory] = [new Set(runs.slice(0, ROWS)), new Set(failed.slice(0, STORIES))];
-  const entryBlocks = ({ mistake, runs: members }: Entry): string[] => [
+  const entryBlocks = ({ mistake, runs: members }: ScorecardEntry): string[] => [
     ...(mistake ? mistakeBlocks(mistake) : []),
     ...tableOf(
       card,
@@ -120,7 +120,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ),
     ...members
       .filter((run) => withStory.has(run))
-      .map(({ result }) => block([shortTitleOf(result), ...storyOf(result, reported.display.cwd)])),
+      .map(({ result }) => block([shortTitleOf(result), ...narrativeOf(result, reported.display.cwd)])),
   ];
   const groupBlocks = ({ title, meaning, advice, entries, needsAction, runs: members }: Group): string[] => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();

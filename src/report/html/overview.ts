@@ -4,7 +4,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
-import { type Part, partsInWords } from '../scorecard/answers.ts';
+import { type AnswerPart, partsInWords } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
 import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
@@ -67,12 +67,12 @@ export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunR
   ].join('');
 };
 
-const partOf = (part: Part): string => {
+const partOf = (part: AnswerPart): string => {
   if (typeof part === 'string') return prose(part);
   return part.run ? `<a href="#run-${part.run.index}">${html(part.name)}</a>` : html(part.name);
 };
 
-const foldedEvidence = (effect: string, parts: readonly Part[]): string =>
+const foldedEvidence = (effect: string, parts: readonly AnswerPart[]): string =>
   partsInWords(parts) === effect ? prose(effect) : `<details><summary>${prose(effect)}</summary>${parts.map(partOf).join('')}</details>`;
 
 /** Empty unless the runs are of one custom lock. */

@@ -8,10 +8,10 @@ import type { Runs } from '../report.ts';
 import { byScenarioAndLock } from './trials.ts';
 import { verdictWord } from './verdict-in-words.ts';
 
-export type ChangeKind = 'worse' | 'new' | 'gone' | 'better';
+export type RunChangeKind = 'worse' | 'new' | 'gone' | 'better';
 
 export interface RunChange {
-  readonly kind: ChangeKind;
+  readonly kind: RunChangeKind;
   readonly scenario: string;
   readonly lock: string;
   /** The verdicts in a few words. Absent if that report has no such run. */
@@ -65,7 +65,7 @@ const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrial
  * Undefined if nothing changed. A different violation of the same rank is worse, because nobody has accepted it. The same violation is not
  * better only because it is accepted now.
  */
-const kindOf = (before: CombinedTrials, after: CombinedTrials): ChangeKind | undefined => {
+const kindOf = (before: CombinedTrials, after: CombinedTrials): RunChangeKind | undefined => {
   const hasSameViolations = before.violations.length > 0 && before.violations.every((violation) => after.violations.includes(violation));
   if (after.rank < before.rank && hasSameViolations) return undefined;
   if (after.rank !== before.rank) return after.rank > before.rank ? 'worse' : 'better';
@@ -73,7 +73,7 @@ const kindOf = (before: CombinedTrials, after: CombinedTrials): ChangeKind | und
   return after.unexpected.length < before.unexpected.length ? 'better' : undefined;
 };
 
-const ORDER: readonly ChangeKind[] = ['worse', 'new', 'gone', 'better'];
+const ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];
 
 /** The worst first. */
 export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'>): RunChange[] => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Shard } from '../../model/shard.ts';
 import { result } from '../result.fixture.ts';
-import { mergeParts, type Part } from './merge-parts.ts';
+import { mergeParts, type ShardReport } from './merge-parts.ts';
 
 const PLAN: Shard['runs'] = [
   { scenario: 'failover', lock: 'sentinel', shard: 1 },
@@ -11,7 +11,7 @@ const PLAN: Shard['runs'] = [
   { scenario: 'baseline', lock: 'etcd', shard: 2 },
 ];
 
-const part = (index: number, more: Partial<Part> = {}, options: Shard['options'] = { seed: '7' }): Part => ({
+const part = (index: number, more: Partial<ShardReport> = {}, options: Shard['options'] = { seed: '7' }): ShardReport => ({
   version: '1.0.0',
   file: `part-${index}.json`,
   // In the order in which they were done.

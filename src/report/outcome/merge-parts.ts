@@ -9,7 +9,7 @@ import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';
 
 /** The JSON report of one `run --shard`. */
-export interface Part extends Runs {
+export interface ShardReport extends Runs {
   readonly shard: Shard;
   /** The file that it was read from. */
   readonly file: string;
@@ -24,7 +24,7 @@ const keyOf = ({ scenario, lock, trial }: Pick<SharedRun, 'scenario' | 'lock' | 
   JSON.stringify([scenario, lock, trial]);
 
 /** Equal for all parts of one command. */
-const commandKey = ({ version, test, shard: { total, options, runs } }: Part): string =>
+const commandKey = ({ version, test, shard: { total, options, runs } }: ShardReport): string =>
   JSON.stringify([
     version,
     test?.required,
@@ -35,10 +35,10 @@ const commandKey = ({ version, test, shard: { total, options, runs } }: Part): s
   ]);
 
 /** Why a part belongs to another command: the first difference. */
-const difference = (part: Part, other: Part): string => {
+const difference = (part: ShardReport, other: ShardReport): string => {
   if (part.version !== other.version) return `it is of version ${part.version}, and the others are of ${other.version}`;
   if (!part.test !== !other.test) return 'parts of `run` and of `test` do not go together';
-  const rulesOf = ({ test }: Part): string => JSON.stringify([test?.required, test?.ignored]);
+  const rulesOf = ({ test }: ShardReport): string => JSON.stringify([test?.required, test?.ignored]);
   if (rulesOf(part) !== rulesOf(other)) return 'its --require or --ignore differs from that of the others';
   const [shard, otherShard] = [part.shard, other.shard];
   if (shard.total !== otherShard.total) return `it is one of ${shard.total} parts, and the others are of ${otherShard.total}`;
@@ -50,14 +50,16 @@ const difference = (part: Part, other: Part): string => {
   return stray ? `its command runs ${titleOf(stray)}, and that of the others does not` : 'its command does not run all that the others do';
 };
 
-const skippedInWords = ({ runs }: Part): string => {
+const skippedInWords = ({ runs }: ShardReport): string => {
   const violations = runs.filter(({ exitCode }) => exitCode === EXIT.violated).length;
   return `It is skipped${violations > 0 ? `, with ${plural(violations, 'violation')} in it` : ''}.`;
 };
 
 /** The parts of the most frequent command, each once, and why the other files are skipped. */
-const partsOfOneCommand = (parts: readonly Part[]): { readonly partsOfCommand: readonly Part[]; readonly troubles: readonly string[] } => {
-  const [largest = []]: readonly (readonly Part[])[] = [...grouped(parts, commandKey).values()].toSorted(
+const partsOfOneCommand = (
+  parts: readonly ShardReport[],
+): { readonly partsOfCommand: readonly ShardReport[]; readonly troubles: readonly string[] } => {
+  const [largest = []]: readonly (readonly ShardReport[])[] = [...grouped(parts, commandKey).values()].toSorted(
     (one, other) => other.length - one.length,
   );
   const partsOfCommand = largest.filter((part, at) => largest.findIndex(({ shard }) => shard.index === part.shard.index) === at);
@@ -73,7 +75,7 @@ const partsOfOneCommand = (parts: readonly Part[]): { readonly partsOfCommand: r
 };
 
 /** Names the runs that a part should have made, and did not. */
-const missingRunsInWords = (shard: number, { total }: Shard, part: Part | undefined, absent: readonly SharedRun[]): string[] => {
+const missingRunsInWords = (shard: number, { total }: Shard, part: ShardReport | undefined, absent: readonly SharedRun[]): string[] => {
   const which = `part ${shard} of ${total}`;
   if (!part) return [`Part ${shard} of ${total} is missing, and with it ${titlesOf(absent)}.`];
   const without = absent.length > 0 ? ` Not run: ${titlesOf(absent)}.` : '';
@@ -113,7 +115,7 @@ const joinTests = (one: TestFacts, other: TestFacts): TestFacts => ({
 });
 
 /** The runs are in the order of the command, as if one machine had made them all. */
-export const mergeParts = (parts: readonly Part[]): MergedRuns => {
+export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   const { partsOfCommand, troubles } = partsOfOneCommand(parts);
   const whole = partsOfCommand[0]?.shard;
   if (!whole) return { runs: [], skipped: [], options: {}, troubles };
@@ -136,7 +138,7 @@ export const mergeParts = (parts: readonly Part[]): MergedRuns => {
     ).values(),
   ];
   /** There is a reason why the part did not make this run. */
-  const isExplained = (run: SharedRun, { runs: partRuns, skipped, test }: Part): boolean => {
+  const isExplained = (run: SharedRun, { runs: partRuns, skipped, test }: ShardReport): boolean => {
     const isSame = ({ scenario, lock }: Pick<SharedRun, 'scenario' | 'lock'>): boolean => scenario === run.scenario && lock === run.lock;
     // `--until-violation` ends the trials.
     const hasEnded = whole.options['untilViolation'] !== undefined && partRuns.some((made) => isSame(made) && made.verdict === 'violated');

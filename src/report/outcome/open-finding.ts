@@ -16,7 +16,7 @@ const stallOf = ({ expected, checks }: RunResult): Finding | undefined =>
 export const stoodStill = (result: RunResult): boolean => stallOf(result) !== undefined;
 
 /** What an inconclusive run has found all the same, as a sentence. A later run that holds must not hide it. */
-export const findingOf = (result: RunResult): string | undefined =>
+export const openFindingOf = (result: RunResult): string | undefined =>
   isLostLock(result) ? 'The lock was lost, and only luck kept a second holder out.' : stallOf(result)?.text;
 
 /** The overlaps that fail a run, or leave it in doubt. */

@@ -54,7 +54,7 @@ export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string
   tries.map(({ verdict, folder }, index) => `Try ${index + 1}: ${VERDICT_WORDS[verdict]}, ${relative(cwd, folder) || '.'}`);
 
 /** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. `replay`: the command that repeats a run. */
-export const storyOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run --replay'): readonly string[] => {
+export const narrativeOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run --replay'): readonly string[] => {
   const { accepted, outcome, doubts, failure, seed, infra } = run;
   const reason = reasonOf(run);
   const folder = relative(cwd, run.folder) || '.';

@@ -43,7 +43,7 @@ export const workloadInWords = ({ contenders, resource, ttl, hold, think, retry,
     ...(waiting.length > 0 ? [`${list(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} to be let in`] : []),
   ].join('; ');
 
-export const serversInWords = ({ independent, redis = {}, nodes = {}, sentinel = {} }: Servers): string =>
+export const serverSettingsInWords = ({ independent, redis = {}, nodes = {}, sentinel = {} }: Servers): string =>
   [
     ...(independent === undefined ? [] : [`${independent} independent Redis`]),
     ...(Object.keys(redis).length > 0 ? [`every Redis: ${settings(redis)}`] : []),
@@ -65,14 +65,14 @@ export const settingInWords = ({
   losesAll,
 }: DistinctStory): readonly (readonly [name: string, words: string])[] => [
   ['Workload', workloadInWords(workload)],
-  ...(servers ? [['Servers', serversInWords(servers)] as const] : []),
+  ...(servers ? [['Servers', serverSettingsInWords(servers)] as const] : []),
   ...(inTurn ? [['Turns', 'the steps are repeated for each server'] as const] : []),
   ...(losesAll ? [['Disk', 'Redis keeps nothing on it, so one that was killed comes back empty'] as const] : []),
   ...(options ? [['Options', `${settings(options)}, of locks that know them`] as const] : []),
 ];
 
 /** The locks that run where none is named. */
-export const locksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';
+export const defaultLocksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';
 
 /** One line for each step. Random faults share a line. */
 export const stepsInWords = ({ steps, random }: Story): string[] => [...steps.map(stepInWords), ...(random ? [randomInWords(random)] : [])];
@@ -103,7 +103,7 @@ export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[]
 };
 
 /** `violated:release`, and the violations that may come with it. */
-export const expectedInWords = (expectation: Expectation): string => {
+export const fullExpectationInWords = (expectation: Expectation): string => {
   const words = expectationInWords(expectation);
   if (expectation.kind !== 'violations' || expectation.required.length === 0 || expectation.allowed.length === 0) return words;
   return `${words}, perhaps with ${list(expectation.allowed.map(violationInWords))}`;

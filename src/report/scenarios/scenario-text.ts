@@ -3,10 +3,10 @@ import type { Scenario } from '../../model/scenario.ts';
 import { escapeText } from '../text/escape.ts';
 import {
   type DistinctStory,
+  defaultLocksInWords,
   distinctStories,
   expectations,
-  expectedInWords,
-  locksInWords,
+  fullExpectationInWords,
   recoveryInWords,
   settingInWords,
   stepsInWords,
@@ -29,7 +29,7 @@ const storyText = (distinct: DistinctStory): string[] => {
 const expectationText = (scenario: Scenario): string[] => {
   const all = expectations(scenario);
   const width = Math.max(...all.map(([whose]) => whose.length));
-  return all.map(([whose, own]) => `  ${whose.padEnd(width)}  ${expectedInWords(own)}${own.why ? `, since ${own.why}` : ''}`);
+  return all.map(([whose, own]) => `  ${whose.padEnd(width)}  ${fullExpectationInWords(own)}${own.why ? `, since ${own.why}` : ''}`);
 };
 
 export const renderScenario = (scenario: Scenario): string =>
@@ -37,7 +37,7 @@ export const renderScenario = (scenario: Scenario): string =>
     `${scenario.name}: ${scenario.sentence}`,
     '',
     ...(scenario.story === '' ? [] : [scenario.story, '']),
-    `Locks: ${locksInWords(scenario)}`,
+    `Locks: ${defaultLocksInWords(scenario)}`,
     '',
     'Expected of',
     ...expectationText(scenario),

@@ -2,10 +2,10 @@
 import type { Scenario } from '../../model/scenario.ts';
 import {
   type DistinctStory,
+  defaultLocksInWords,
   distinctStories,
   expectations,
-  expectedInWords,
-  locksInWords,
+  fullExpectationInWords,
   recoveryInWords,
   settingInWords,
   stepsInWords,
@@ -25,7 +25,7 @@ const overview = (scenarios: readonly Scenario[]): string[] =>
     ['scenario', 'what happens', 'locks', 'must be caught'],
     scenarios.map((scenario) => {
       const { name, sentence, broken = [] } = scenario;
-      return [`[${name}](#${name})`, sentence, locksInWords(scenario), broken.map(({ lock }) => lock).join(', ')];
+      return [`[${name}](#${name})`, sentence, defaultLocksInWords(scenario), broken.map(({ lock }) => lock).join(', ')];
     }),
   );
 
@@ -50,7 +50,7 @@ const section = (scenario: Scenario): string[] => [
   '',
   ...table(
     ['lock', 'expected', 'since'],
-    expectations(scenario).map(([whose, own]) => [whose, `\`${expectedInWords(own)}\``, own.why ?? '']),
+    expectations(scenario).map(([whose, own]) => [whose, `\`${fullExpectationInWords(own)}\``, own.why ?? '']),
   ),
   '',
   ...distinctStories(scenario).flatMap(storySection),

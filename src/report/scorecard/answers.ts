@@ -10,7 +10,7 @@ import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { serversInWords } from '../outcome/limits.ts';
-import { findingOf, luckOf, sawOverlap } from '../outcome/open-finding.ts';
+import { luckOf, openFindingOf, sawOverlap } from '../outcome/open-finding.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
 import type { SkippedRun } from '../report.ts';
@@ -22,16 +22,16 @@ import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
-export type Outcome = (typeof OUTCOMES)[number];
+export type AnswerOutcome = (typeof OUTCOMES)[number];
 
-export const LABELS: Readonly<Record<Outcome, string>> = {
+export const LABELS: Readonly<Record<AnswerOutcome, string>> = {
   ...CLASS_LABELS,
   survives: 'survives',
   'not-tested': 'not tested',
 };
 
 /** Text, or the name of a scenario. Both may come from the user, so each format escapes them. */
-export type Part = string | { readonly name: string; readonly run?: ScoredRun };
+export type AnswerPart = string | { readonly name: string; readonly run?: ScoredRun };
 
 /** The scenarios of one question. */
 interface QuestionRuns {
@@ -43,8 +43,8 @@ interface QuestionRuns {
 
 export interface Answer extends QuestionRuns {
   readonly question: string;
-  /** Of the worst failure, if there are several. */
-  readonly outcome: Outcome;
+  /** The worst failure decides, if there are several. */
+  readonly outcome: AnswerOutcome;
   /** Every failure was accepted or expected. */
   readonly isAccepted: boolean;
   /** Only a caveat keeps it from surviving, such as a lost job that no promise covers. */
@@ -55,15 +55,16 @@ export interface Answer extends QuestionRuns {
   /** What happens to the user's work, or why that is not known. */
   readonly effect: string;
   /** The evidence, with the names of the scenarios. */
-  readonly parts: readonly Part[];
+  readonly parts: readonly AnswerPart[];
 }
 
-export const partsInWords = (parts: readonly Part[]): string => parts.map((part) => (typeof part === 'string' ? part : part.name)).join('');
+export const partsInWords = (parts: readonly AnswerPart[]): string =>
+  parts.map((part) => (typeof part === 'string' ? part : part.name)).join('');
 
-const joined = (lists: readonly (readonly Part[])[], separator: string): Part[] =>
+const joined = (lists: readonly (readonly AnswerPart[])[], separator: string): AnswerPart[] =>
   lists.filter(({ length }) => length > 0).flatMap((parts, index) => (index === 0 ? parts : [separator, ...parts]));
 
-const namesOf = (some: readonly (ScoredRun | SkippedRun | string)[]): Part[] => {
+const namesOf = (some: readonly (ScoredRun | SkippedRun | string)[]): AnswerPart[] => {
   const all = some.map((one) =>
     typeof one === 'string' ? { name: one } : 'result' in one ? { name: one.result.scenario, run: one } : { name: one.scenario },
   );
@@ -73,7 +74,8 @@ const namesOf = (some: readonly (ScoredRun | SkippedRun | string)[]): Part[] => 
   );
 };
 
-const titled = (title: string, some: Parameters<typeof namesOf>[0]): Part[] => (some.length === 0 ? [] : [`${title}: `, ...namesOf(some)]);
+const titled = (title: string, some: Parameters<typeof namesOf>[0]): AnswerPart[] =>
+  some.length === 0 ? [] : [`${title}: `, ...namesOf(some)];
 
 const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | undefined =>
   asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
@@ -132,14 +134,14 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns 
 };
 
 /** The scenarios that gave no answer. */
-const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): Part[][] => [
+const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): AnswerPart[][] => [
   titled('No proof', runs.filter(isUnproved)),
   titled('Skipped', skipped),
   titled('Not run', notRun),
 ];
 
 /** Adds the scenarios that did not fail. */
-const withOtherScenarios = (failures: readonly Part[], evidence: QuestionRuns): Part[] =>
+const withOtherScenarios = (failures: readonly AnswerPart[], evidence: QuestionRuns): AnswerPart[] =>
   joined([failures, titled('Passed', evidence.runs.filter(hasPassed)), ...gapsIn({ ...evidence, notRun: [] })], '. ');
 
 /** For an answer that names no scenario. */
@@ -296,7 +298,7 @@ export const answersOf = ({
 /** It proved nothing, but has seen something that a pass of another scenario must not hide. */
 export const isSuspect = (run: ScoredRun): boolean =>
   isUnproved(run) &&
-  (run.result.verdict === 'unavailable' || (run.result.verdict === 'inconclusive' && findingOf(run.result) !== undefined));
+  (run.result.verdict === 'unavailable' || (run.result.verdict === 'inconclusive' && openFindingOf(run.result) !== undefined));
 
 /** It needs no fault, so it is none of the questions that `--require` takes. */
 const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): Answer => {

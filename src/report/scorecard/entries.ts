@@ -14,7 +14,7 @@ export interface SharedMistake extends Pick<Mistake, 'kind' | 'name' | 'title'> 
   readonly shownBy: readonly ScoredRun[];
 }
 
-export interface Entry {
+export interface ScorecardEntry {
   /** Absent for runs without a named mistake. */
   readonly mistake?: SharedMistake;
   /** A run with several bugs belongs to the entry of its first, so an entry may have no runs. */
@@ -24,9 +24,9 @@ export interface Entry {
 export const scenariosOf = (runs: readonly ScoredRun[]): string[] => [...new Set(runs.map(({ result }) => result.scenario))];
 
 /** Proved bugs come first, and runs without a named mistake last. */
-export const entriesByMistake = (runs: readonly ScoredRun[]): Entry[] => {
+export const entriesByMistake = (runs: readonly ScoredRun[]): ScorecardEntry[] => {
   const sightings = runs.flatMap((run) => run.mistakes.map((mistake) => ({ run, mistake })));
-  const entries = [...grouped(sightings, ({ mistake }) => mistake.title).values()].flatMap((same): Entry[] => {
+  const entries = [...grouped(sightings, ({ mistake }) => mistake.title).values()].flatMap((same): ScorecardEntry[] => {
     if (!same[0]) return [];
     const { kind, name, title, breach } = same[0].mistake;
     // The advice of a breach goes with its proof.

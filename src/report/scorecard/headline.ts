@@ -28,7 +28,7 @@ export interface HeadlineFacts {
   readonly isIncomplete: boolean;
   /** Only earlier failures were run, so the runs cannot clear the lock. */
   readonly isRepeat: boolean;
-  /** Of a custom lock: how many questions were not tested. */
+  /** The number of untested questions about a custom lock. */
   readonly openQuestions: number;
 }
 

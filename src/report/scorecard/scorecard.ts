@@ -12,7 +12,7 @@ import type { Runs, SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { type Answer, answersOf } from './answers.ts';
 import { dataInWords } from './data-answers.ts';
-import { type Entry, entriesByMistake, scenariosOf } from './entries.ts';
+import { entriesByMistake, type ScorecardEntry, scenariosOf } from './entries.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
 import { type ScoredRun, scoredRunsOf } from './scored-run.ts';
@@ -22,7 +22,7 @@ export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour'
   readonly title: string;
   readonly meaning?: string;
   readonly advice?: string;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly ScorecardEntry[];
   /** The runs of all entries. */
   readonly runs: readonly ScoredRun[];
 }
@@ -31,7 +31,7 @@ export interface Scorecard {
   readonly headline: Headline;
   /** Sentences below the headline, on what these runs cannot show. */
   readonly scope: { readonly witness: readonly string[]; readonly questions: readonly string[] };
-  /** Of one custom lock: the answer to each question. Otherwise empty. */
+  /** The answer to each question. Empty unless all runs test one custom lock. */
   readonly answers: readonly Answer[];
   /** The answers, and a row for the other scenarios. Empty for a single scenario, where `scope` says enough. */
   readonly table: readonly Answer[];

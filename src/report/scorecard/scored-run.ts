@@ -7,7 +7,7 @@ import type { TestFacts } from '../../model/test-facts.ts';
 import { caveatsIn, type RunResult } from '../../model/verdict.ts';
 import { LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
 import { mistakeInWords } from '../outcome/mistake-in-words.ts';
-import { findingOf } from '../outcome/open-finding.ts';
+import { openFindingOf } from '../outcome/open-finding.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, classOf, colourOf, hitsLimit, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
@@ -57,7 +57,7 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
   if (word === 'DATA SAFE') return 'Two holders overlapped, and no update was lost.';
   if (verdict === 'violated') return inShort ?? reasonOf(result);
   if (failure !== undefined) return failure;
-  if (verdict === 'inconclusive') return findingOf(result) ?? reasonOf(result);
+  if (verdict === 'inconclusive') return openFindingOf(result) ?? reasonOf(result);
   if (verdict === 'unavailable' && result.expected === 'unavailable') return 'The lock stopped granting, as expected, and stayed safe.';
   return verdict === 'holds' && asExpected ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result)) : reasonOf(result);
 };

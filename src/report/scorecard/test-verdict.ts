@@ -16,7 +16,7 @@ import type { ScoredRun } from './scored-run.ts';
 import { remediesOf, untestedInWords } from './test-notes.ts';
 
 /** A reason for a red test that no single run shows. */
-export interface Objection {
+export interface TestObjection {
   readonly title: string;
   readonly text: string;
   readonly exitCode: number;
@@ -25,7 +25,7 @@ export interface Objection {
 export interface TestVerdict {
   readonly exitCode: number;
   readonly headline: Headline;
-  readonly objections: readonly Objection[];
+  readonly objections: readonly TestObjection[];
   /** What to do about limits and missing precautions. */
   readonly remedies: readonly string[];
   /** What was not tested, beside the open questions. */
@@ -56,7 +56,7 @@ const MORE_TIME = 'Use a shorter lease, more time (--for), or more machines (--s
 const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
   runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated') ? EXIT.violated : EXIT.unavailable;
 
-const unmetRequirements = ({ facts, answers, isPart }: TestResults): Objection[] =>
+const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
     if (!facts.required.includes(id) || outcome === 'survives' || hasOnlyCaveats || (isOpen && isPart)) return [];
@@ -73,7 +73,7 @@ const workLeft = ({
   endedBy,
   data,
   sweep: { requests, trials, tried, doubt, skipped },
-}: TestFacts): Objection[] => {
+}: TestFacts): TestObjection[] => {
   const ofSweep =
     requests === 0 ? 'the faults at single requests' : tried < trials && `${plural(trials - tried, 'fault')} at single requests`;
   const ofData = dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'check')} of the data`] : [];
@@ -81,7 +81,7 @@ const workLeft = ({
   const ofScenarios = unfinished.includes(ALL_SCENARIOS) ? [ALL_SCENARIOS] : scenarios > 0 ? [plural(scenarios, 'scenario')] : [];
   const left = [...ofData, ...ofScenarios, ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
   if (left.length === 0) return [];
-  const objection = (text: string): Objection[] => [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
+  const objection = (text: string): TestObjection[] => [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
   if (endedBy === CALLS_IN_TURN) return objection('Nothing else was tested, since the data goes wrong even with one call at a time.');
   if (endedBy !== undefined) return objection(`The lock fails without a fault, so the test ended early. Not tested: ${list(left)}.`);
   return objection(

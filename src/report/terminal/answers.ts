@@ -1,5 +1,5 @@
 /** The table of questions in the terminal: a row for each, with its answer. */
-import type { Answer, Part } from '../scorecard/answers.ts';
+import type { Answer, AnswerPart } from '../scorecard/answers.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
@@ -23,7 +23,7 @@ export const drawAnswers = (
   const questionWidth = Math.max(...table.map(({ question }) => question.length));
   const isStacked = style.width < LEAST_WIDTH;
   const indent = ' '.repeat(isStacked ? 5 : 3 + questionWidth + 2);
-  const inWords = (part: Part): string => (typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`);
+  const inWords = (part: AnswerPart): string => (typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`);
   const rows = table.flatMap((answer) => {
     const { question, label, parts, colour } = answer;
     const paint = colour === 'grey' ? style.bold : style[colour];

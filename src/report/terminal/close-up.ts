@@ -2,7 +2,7 @@
 
 import { nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
-import type { Lane, Timeline } from '../timeline/timeline.ts';
+import type { Timeline, TimelineLane } from '../timeline/timeline.ts';
 
 interface DrawnSpan {
   readonly from: number;
@@ -33,7 +33,7 @@ export const closeUp = (timeline: Timeline, { key, contenders, from, to }: Findi
 };
 
 /** When the earliest of these holds began. `then`: the start of the overlap. */
-const firstEntry = (lanes: readonly Lane[], then: number): number =>
+const firstEntry = (lanes: readonly TimelineLane[], then: number): number =>
   Math.min(then, ...lanes.flatMap(({ segments }) => segments.findLast(({ opens, from }) => opens && from <= then)?.from ?? []));
 
 const partOf = (timeline: Timeline, shown: DrawnSpan): Timeline => {

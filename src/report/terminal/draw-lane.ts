@@ -1,7 +1,7 @@
 /** Draws a contender's lane, and below it the pauses that had nothing to do with the lock. */
 import type { ContenderPause } from '../timeline/pauses.ts';
 import type { Segment, SegmentKind } from '../timeline/segments.ts';
-import type { Lane } from '../timeline/timeline.ts';
+import type { TimelineLane } from '../timeline/timeline.ts';
 import { TerminalRow } from './row.ts';
 import type { Scale } from './scale.ts';
 
@@ -15,7 +15,7 @@ const isBrief = ({ from, to, opens, closes }: Segment, scale: Scale): boolean =>
   opens === true && closes === true && scale.at(from) === scale.at(to);
 
 /** One row, or two if the contender was paused. */
-export const drawLane = ({ segments, pauses }: Lane, scale: Scale): string[] => {
+export const drawLane = ({ segments, pauses }: TimelineLane, scale: Scale): string[] => {
   const row = new TerminalRow(scale.columns);
   const below = new TerminalRow(scale.columns);
   for (const layer of LAYERS) {
@@ -44,7 +44,7 @@ const PAUSE_LEGEND: Readonly<Record<ContenderPause, string>> = {
 };
 
 /** Explains the usual marks, and the rarer ones that occur. */
-export const legendOf = (lanes: readonly Lane[], scale: Scale): string[] => [
+export const legendOf = (lanes: readonly TimelineLane[], scale: Scale): string[] => [
   ...LEGEND,
   ...(lanes.some(({ segments }) => segments.some((segment) => isBrief(segment, scale))) ? ['| holding briefly'] : []),
   ...new Set(lanes.flatMap(({ pauses }) => pauses.map(({ kind }) => PAUSE_LEGEND[kind]))),

@@ -3,7 +3,7 @@ import { duration, plural } from '../../model/phrases.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
-import type { KeyTimeline, Lane, Timeline } from '../timeline/timeline.ts';
+import type { KeyTimeline, Timeline, TimelineLane } from '../timeline/timeline.ts';
 import { drawLane, legendOf } from './draw-lane.ts';
 import { drawNemesis } from './draw-nemesis.ts';
 import { TerminalRow } from './row.ts';
@@ -63,7 +63,7 @@ const label = (name: string, row: string, margin: number): string => ` ${padTo(n
 const paintLane = (row: string, style: Style): string => row.replace(/[.:z#]+/g, style.dim).replace(/[~?]+/g, style.yellow);
 
 /** If there are too many contenders to draw, those in an overlap come first. */
-const inOrder = ({ lanes, overlaps }: KeyTimeline): readonly Lane[] => {
+const inOrder = ({ lanes, overlaps }: KeyTimeline): readonly TimelineLane[] => {
   if (lanes.length <= LANES_SHOWN) return lanes;
   const involved = involvedIn(overlaps);
   return lanes.toSorted((one, other) => Number(involved.has(other.contender)) - Number(involved.has(one.contender)));
@@ -71,7 +71,7 @@ const inOrder = ({ lanes, overlaps }: KeyTimeline): readonly Lane[] => {
 
 const involvedIn = (overlaps: KeyTimeline['overlaps']): Set<string> => new Set(overlaps.flatMap(({ contenders }) => contenders));
 
-const hiddenLanes = (lanes: readonly Lane[], overlaps: KeyTimeline['overlaps']): string => {
+const hiddenLanes = (lanes: readonly TimelineLane[], overlaps: KeyTimeline['overlaps']): string => {
   const hidden = lanes.slice(LANES_SHOWN);
   if (hidden.length === 0) return '';
   const involved = involvedIn(overlaps);

@@ -1,7 +1,7 @@
 /** Draws one group of a scorecard in the terminal: its mistakes, or else its runs. */
 
 import type { TestStatus } from '../outcome/test-status.ts';
-import { type Entry, scenariosOf } from '../scorecard/entries.ts';
+import { type ScorecardEntry, scenariosOf } from '../scorecard/entries.ts';
 import type { Group } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo, widthOf } from '../text/columns.ts';
@@ -41,7 +41,7 @@ export const drawGroup = (
     const columns = `${padTo(style.text(result.scenario), scenarioWidth)}  ${style[colour](padTo(label, wordWidth))}`;
     return [` ${sign} ${columns}  ${first.trimStart()}`, ...more];
   };
-  const entryLines = ({ mistake, runs: members }: Entry): string[] => {
+  const entryLines = ({ mistake, runs: members }: ScorecardEntry): string[] => {
     if (!mistake) return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
     // A proof or a precaution says what happened. Otherwise each run does.
     const isNamed = mistake.breach !== undefined || mistake.kind === 'precaution';

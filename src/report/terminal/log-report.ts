@@ -1,6 +1,6 @@
 /** The terminal report on the logs of other programs: what was read, who was inside together, and the lines that show it. */
 
-import type { Answer } from '../../logs/questions/answers.ts';
+import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Question } from '../../logs/questions/examine-logs.ts';
 import { SURVEYED_LINES } from '../../logs/questions/message-shapes.ts';
 import { optionOf } from '../../logs/questions/picked-messages.ts';
@@ -22,7 +22,7 @@ export interface LogReport {
   readonly question: Question;
   readonly isPiped: boolean;
   /** The user's command with these options. */
-  readonly commandOf: (answer: Answer) => string;
+  readonly commandOf: (answer: SuggestedOptions) => string;
 }
 
 export const renderLogReport = (report: LogReport, options: TerminalOptions & { readonly verbose?: boolean }): string => {

@@ -58,7 +58,7 @@ export class Progress implements Disposable {
   readonly #activities = new Set<Activity>();
   #overall: (() => string) | undefined;
   #lastOutput: Nanos;
-  readonly #said = new Set<string>();
+  readonly #printed = new Set<string>();
 
   constructor(clock: Clock, options: ProgressOptions = {}) {
     const { stream = process.stderr, live = canDrawOver(stream), logsSteps = process.env['REDLOCK_CHAOS_PROGRESS'] === 'steps' } = options;
@@ -111,8 +111,8 @@ export class Progress implements Disposable {
 
   /** Prints a line that stays. Several runs may report the same: it is printed once. */
   say(line: string): void {
-    if (this.#said.has(line)) return;
-    this.#said.add(line);
+    if (this.#printed.has(line)) return;
+    this.#printed.add(line);
     this.aside(() => this.#stream.write(`${escapeText(line)}\n`));
   }
 

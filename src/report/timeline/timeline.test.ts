@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { millis, nanos } from '../../model/time.ts';
-import { buildTimeline, type Lane, type Timeline, workloadStart } from './timeline.ts';
+import { buildTimeline, type Timeline, type TimelineLane, workloadStart } from './timeline.ts';
 
-const lane = (timeline: Timeline, contender: string): Lane => {
+const lane = (timeline: Timeline, contender: string): TimelineLane => {
   const found = timeline.keys[0]?.lanes.find((one) => one.contender === contender);
   if (!found) throw new Error(`no lane of ${contender}`);
   return found;

@@ -14,7 +14,7 @@ import { type Pause, pausesIn } from './pauses.ts';
 import { type Segment, segmentsOf } from './segments.ts';
 import { WaitSpans } from './waiting.ts';
 
-export interface Lane {
+export interface TimelineLane {
   readonly contender: string;
   readonly segments: readonly Segment[];
   readonly pauses: readonly Pause[];
@@ -23,7 +23,7 @@ export interface Lane {
 export interface KeyTimeline {
   readonly key: string;
   /** In the order of the `begin` line. */
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly TimelineLane[];
   /** Found by the order of lines, never by timestamps. */
   readonly overlaps: readonly OverlapSpan[];
   /** The owner of the key on each node. */
@@ -85,7 +85,7 @@ export const buildTimeline = (events: Iterable<HistoryEvent>, before: readonly H
   const expectedNames = begin?.work ? [] : (begin?.contenders ?? []);
   const contenders = [...new Set([...expectedNames, ...shown.map(({ contender }) => contender)])];
   const places = new Map(contenders.map((contender, place) => [contender, place]));
-  const lanesOf = (all: typeof shown): Lane[] => {
+  const lanesOf = (all: typeof shown): TimelineLane[] => {
     const byContender = grouped(all, ({ contender }) => contender);
     // If there is only one key, every contender should want it: an empty lane is worth showing.
     const names =

@@ -24,7 +24,7 @@ import { clusterRequirements } from '../planning/cluster-requirements.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { contenderEnvironment, type Deployment, withUsersServers } from '../testbed/deployment.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
-import { type Task, Testbed, type TestbedOptions } from '../testbed/testbed.ts';
+import { type LockTask, Testbed, type TestbedOptions } from '../testbed/testbed.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { beginLineOf } from './begin-line.ts';
 import { clusterInWords } from './cluster-in-words.ts';
@@ -268,7 +268,7 @@ export class Conductor implements Disposable {
     });
   }
 
-  #taskOn(cluster: Cluster): Task {
+  #taskOn(cluster: Cluster): LockTask {
     const { plan, folder, seed, environment } = this.#options;
     const { workload } = plan.story;
     const lockName = this.#lockName;

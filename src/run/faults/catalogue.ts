@@ -15,10 +15,10 @@ import { holdReplies } from './hold-replies.ts';
 import { holdRequest } from './hold-request.ts';
 import { isolate } from './isolate.ts';
 import { isolatePrimary } from './isolate-primary.ts';
-import { kill } from './kill.ts';
+import { killFault } from './kill.ts';
 import { killContender } from './kill-contender.ts';
 import { latency } from './latency.ts';
-import { pause } from './pause.ts';
+import { pauseFault } from './pause.ts';
 import { plannedFailover } from './planned-failover.ts';
 import { refuse } from './refuse.ts';
 import { reset } from './reset.ts';
@@ -40,8 +40,8 @@ export const FAULTS: readonly Fault[] = [
   refuse,
   holdReplies,
   // nodes
-  kill,
-  pause,
+  killFault,
+  pauseFault,
   isolate,
   throttle,
   slowDisk,

@@ -7,7 +7,7 @@ import { combineProofs } from './combine-faults.ts';
 import { defineFault, type FaultContext, type Proof } from './fault.ts';
 import { aimAtNodes } from './node-fault.ts';
 import { prepareArrival, probeLink, proveWhole } from './probed-link.ts';
-import { namesIn, selector } from './target.ts';
+import { nodeNamesIn, selector } from './target.ts';
 import { blackHole } from './toxics.ts';
 
 const parameters = z.strictObject({ kind: z.literal('isolate'), nodes: selector });
@@ -27,7 +27,7 @@ export const isolate = defineFault({
   sentence: 'Cut all links of nodes, both ways: contenders, sentinels, replicas, and their own to others where they are named.',
   parameters,
   // A node that is named gets links of its own.
-  needs: ({ nodes }) => ({ nodesWithOwnLinks: namesIn(nodes), outages: true, keyServers: true, abilities: ['server-links'] }),
+  needs: ({ nodes }) => ({ nodesWithOwnLinks: nodeNamesIn(nodes), outages: true, keyServers: true, abilities: ['server-links'] }),
   aim: ({ nodes }, context) =>
     aimAtNodes(
       context,

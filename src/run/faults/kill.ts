@@ -104,7 +104,7 @@ const withSetup = (fault: AimedFault, { cluster: { setup, lockNodes } }: FaultCo
   return { ...fault, heal: () => fault.heal().then(setup.run), healLimit: (fault.healLimit ?? 0) + setup.limit };
 };
 
-export const kill = defineFault({
+export const killFault = defineFault({
   kind: 'kill',
   sentence:
     'End nodes (SIGKILL, or asked to stop); they start again when healed, empty unless they persist, and then without what `lose` takes.',

@@ -14,7 +14,7 @@ const parameters = z.strictObject({
   how: z.enum(['stop', 'freeze']).default('stop').describe("stop: SIGSTOP. freeze: the engine's pause."),
 });
 
-export const pause = defineFault({
+export const pauseFault = defineFault({
   kind: 'pause',
   sentence: "Stop nodes (SIGSTOP, or `freeze`: the engine's pause) and let them go on when healed.",
   parameters,

@@ -21,9 +21,9 @@ const closing = async (address: Address, clock: Clock, limit: Millis): Promise<M
   try {
     socket.write('QUIT\r\n');
     await namedWithin(limit, 'QUIT', once(socket, 'data'));
-    const said = clock.now();
+    const repliedAt = clock.now();
     await namedWithin(limit, 'the end of the connection', once(socket, 'end'));
-    return millis(clock.now() - said);
+    return millis(clock.now() - repliedAt);
   } finally {
     socket.destroy();
   }

@@ -47,7 +47,7 @@ export const stopContender = defineFault({
             before !== undefined && ((await sentSoFar()) ?? 0) > before && contenders.alive.includes(name) && isStopped(context, name);
           contenders.resume(name);
         },
-        /** Whom another fault has killed meanwhile has none. */
+        /** If another fault has killed the contender, no process is left to resume. */
         async proveHealed(): Promise<Proof> {
           if (hasSent)
             return {

@@ -110,7 +110,7 @@ export const isAboutVotes = (word: string): boolean => WORDS[word]?.ofVotes === 
 export const needsMinority = (word: string): boolean => WORDS[word]?.needs === 'a minority';
 
 /** The names in a selector, without the words. */
-export const namesIn = (wanted: NodeSelector): string[] => [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));
+export const nodeNamesIn = (wanted: NodeSelector): string[] => [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));
 
 const isThere = (needed: NonNullable<TargetWord['needs']>, nodes: readonly Pick<Node, 'role'>[]): boolean => {
   if (needed === 'a minority') return sparable(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;

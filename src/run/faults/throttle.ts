@@ -17,7 +17,7 @@ const parameters = z.strictObject({
   share: z.number().min(0.01).max(0.9).describe('The share of one CPU that is left, such as 0.1.'),
 });
 
-/** Of several faults the smallest share counts. */
+/** If several faults throttle a node, the smallest share of CPU applies. */
 const slow = (node: Node, share: number, { cluster: { runtime }, clock, activeEffects }: FaultContext): FaultActions => {
   const { server } = node;
   if (!server.doWork || !server.cpuTime) throw new UsageError(`throttle: ${node.name} does not tell how much it works`);

@@ -41,7 +41,7 @@ const failuresIn = ({ verdict, mistakes = [], checks }: RunResult, scope: Scope)
 };
 
 /** Undefined if the lock did not fail. */
-export const causeOf = (result: RunResult, scope: Scope): HuntCause | undefined => {
+export const huntCauseOf = (result: RunResult, scope: Scope): HuntCause | undefined => {
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
   return (
@@ -71,5 +71,5 @@ export const isReported = (cause: HuntCause, ids: ReadonlySet<string>, accepted:
 };
 
 /** The first finding of a run that shows the cause. */
-export const findingOf = (cause: HuntCause, { checks }: Pick<RunResult, 'checks'>): Finding | undefined =>
+export const firstFindingOf = (cause: HuntCause, { checks }: Pick<RunResult, 'checks'>): Finding | undefined =>
   checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shows(violationInWords(finding), cause));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type OnInternalError, reportingTo } from '../../model/errors.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Shard } from '../../model/shard.ts';
-import { causeOf, type HuntCause, idOf, isAmong, isReported } from './cause.ts';
+import { type HuntCause, huntCauseOf, idOf, isAmong, isReported } from './cause.ts';
 import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
 import type { HuntProfile } from './profile.ts';
@@ -141,7 +141,7 @@ class Search {
     const tally = withRun(this.#tally, schedule, result, nearest);
     const isOther = (one: number): boolean => one !== index;
     this.#update({ ...tally, unfinished: tally.unfinished.filter(isOther), undecided: tally.undecided.filter(isOther) });
-    const cause = causeOf(result, scope);
+    const cause = huntCauseOf(result, scope);
     if (cause && !isAmong(cause, this.#ignored) && !isReported(cause, this.#reported)) this.#failures.push({ story, result, cause, index });
     else runner.discard(result);
   }

@@ -8,7 +8,7 @@ import type { Millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { withDeadline } from '../conductor/run-deadline.ts';
 import { referenceOf } from '../planning/expected-outcome.ts';
-import { causeOf, type HuntCause, type Scope } from './cause.ts';
+import { type HuntCause, huntCauseOf, type Scope } from './cause.ts';
 import { contentionAlone } from './reductions.ts';
 import { Repeats, type Score } from './repeats.ts';
 import { shrink } from './shrink.ts';
@@ -56,7 +56,7 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   const { cause } = failure;
   const name = nameOfFind(cause, failure.result.seed);
   const run = runsFor(failure, name, runner);
-  const shows = (result: RunResult): boolean => causeOf(result, scope) === cause;
+  const shows = (result: RunResult): boolean => huntCauseOf(result, scope) === cause;
   const repeats = new Repeats(failure.result, [failure.story], { ...options, run, shows });
   const findOf = (story: Story): Find => {
     const score = repeats.scoreOf(story);

@@ -10,7 +10,7 @@ import type { HuntProfile } from './profile.ts';
 
 /** What the victim is doing when the faults begin. `acquiring`: a free lock. `waiting`: for a lock that another contender holds. */
 const MOMENTS = ['connecting', 'acquiring', 'waiting', 'holding', 'extending', 'releasing'] as const;
-export type Moment = (typeof MOMENTS)[number];
+export type FaultMoment = (typeof MOMENTS)[number];
 
 /** Until the next holder enters, so that what was delayed meets it; until it has left again; or for a time, in leases. */
 export type Duration = 'next-enter' | 'next-exit' | keyof typeof LEASES;
@@ -25,7 +25,7 @@ export interface DrawnFault {
 }
 
 export interface DrawnSchedule {
-  readonly moment: Moment;
+  readonly moment: FaultMoment;
   /** At most one for each target, in their order. */
   readonly faults: readonly DrawnFault[];
   readonly contenders: number;
@@ -42,10 +42,10 @@ export interface DrawnSchedule {
 }
 
 /** A program that does its own work, such as a job queue, only reports its holds. */
-const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly Moment[] =>
+const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly FaultMoment[] =>
   ownWork === undefined ? MOMENTS.filter((moment) => isInProcess || moment !== 'connecting') : ['holding'];
 
-const hazardsAt = (moment: Moment, profile: HuntProfile): readonly Hazard[] =>
+const hazardsAt = (moment: FaultMoment, profile: HuntProfile): readonly Hazard[] =>
   HAZARDS.filter((hazard) => {
     // Latency takes longer to prove than a hold lasts, and so comes before the first attempt.
     if (hazard === SLOW_NETWORK) return moment === 'acquiring';
@@ -53,17 +53,17 @@ const hazardsAt = (moment: Moment, profile: HuntProfile): readonly Hazard[] =>
     return hazard.fits(profile) && (moment !== 'connecting' || hazard.target === 'links');
   });
 
-const pairsOn = (profile: HuntProfile): (readonly [Moment, Hazard])[] =>
+const pairsOn = (profile: HuntProfile): (readonly [FaultMoment, Hazard])[] =>
   momentsOn(profile).flatMap((moment) => hazardsAt(moment, profile).map((hazard) => [moment, hazard] as const));
 
 /** Repeated entries are drawn more often. */
-const durationsOf = (moment: Moment, hazard: Hazard): readonly Duration[] => {
+const durationsOf = (moment: FaultMoment, hazard: Hazard): readonly Duration[] => {
   if (hazard === SLOW_NETWORK) return ['next-enter'];
   if (hazard.isOutage) return ['brief', 'lease'];
   return moment === 'connecting' ? ['next-enter'] : ['next-enter', 'next-enter', 'next-enter', 'next-exit', 'brief', 'lease'];
 };
 
-const combination = (moment: Moment, { name }: Hazard, duration: Duration): string => `${moment} ${name} ${duration}`;
+const combination = (moment: FaultMoment, { name }: Hazard, duration: Duration): string => `${moment} ${name} ${duration}`;
 
 /** All combinations of a moment, a fault and a duration that can be drawn. */
 export const combinationsOn = (profile: HuntProfile): ReadonlySet<string> =>
@@ -75,7 +75,7 @@ export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
 /** The chance of a further fault, for each target. */
 const FURTHER_FAULT = 0.15;
 
-const drawHazards = (moment: Moment, dealt: Hazard, profile: HuntProfile, random: () => number): Hazard[] =>
+const drawHazards = (moment: FaultMoment, dealt: Hazard, profile: HuntProfile, random: () => number): Hazard[] =>
   TARGETS.flatMap((target) => {
     if (target === dealt.target) return [dealt];
     // An operation takes less than a millisecond. A fault of the process lands inside it only while the answer is held back.

@@ -1,7 +1,7 @@
 /** What a hunt has done so far. It is stored, so that the hunt can be resumed. */
 import { z } from 'zod';
 import type { RunResult } from '../../model/verdict.ts';
-import { causeOf } from './cause.ts';
+import { huntCauseOf } from './cause.ts';
 import { type NearestCall, nearerOf } from './nearest-call.ts';
 import { combinationsIn, type DrawnSchedule } from './schedule.ts';
 
@@ -62,7 +62,7 @@ export const withRun = (tally: HuntTally, schedule: DrawnSchedule, result: RunRe
     ...tally,
     runs,
     judged: tally.judged + 1,
-    shared: tally.shared + Number(verdict !== 'holds' && causeOf(result, 'own') === undefined),
+    shared: tally.shared + Number(verdict !== 'holds' && huntCauseOf(result, 'own') === undefined),
     tried: [...new Set([...tally.tried, ...combinationsIn(schedule)])],
     nearest: nearerOf(tally.nearest, nearest),
   };

@@ -92,7 +92,7 @@ it('who leaves by itself or dies had no time that was up', () => {
 it('stays no longer than anybody else can come', () => {
   const workload: Workload = { ...WORKLOAD, contenders: 2, roles: { c2: { attempts: 2 } } };
   const waits = (story: HistoryBuilder): HistoryBuilder => story.line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
-  // Who was never let has not asked, and may come yet.
+  // A contender that still waits at its gate has not asked, and may do so later.
   const c3 = (story: HistoryBuilder): HistoryBuilder => story.line('c3', { type: 'gate', gate: 'acquire', state: 'waiting' });
   expect(after((story) => c3(waits(story.refused('c2')))).isOver('c1', ANOTHER)).toBe(false);
   // Its first attempt was before c1 entered.

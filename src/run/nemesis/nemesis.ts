@@ -309,12 +309,12 @@ export class Nemesis {
     const isHealed = await injectedFaults.heal(heal);
     if (!isHealed || !losesKey) return isHealed;
     const observed = await cluster.observe(key);
-    const keeping = [...new Set(nodes)].filter((node) => observed[node] !== null);
-    if (keeping.length > 0)
+    const nodesWithKey = [...new Set(nodes)].filter((node) => observed[node] !== null);
+    if (nodesWithKey.length > 0)
       log.milestone(
         name,
         'missed',
-        `the key was not seen to be gone on ${list(keeping)}, so its loss was not tested. Run it again with --jobs 1, and without other writes of your program`,
+        `the key was not seen to be gone on ${list(nodesWithKey)}, so its loss was not tested. Run it again with --jobs 1, and without other writes of your program`,
       );
     return true;
   }

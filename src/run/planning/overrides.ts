@@ -6,7 +6,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import type { Millis } from '../../model/time.ts';
-import { strayNames } from './scenario-file/references.ts';
+import { unknownReferences } from './scenario-file/references.ts';
 
 type LockOptions = Readonly<Record<string, string>>;
 
@@ -48,8 +48,8 @@ export const withContenders = (story: Story, contenders = story.workload.contend
       hint: `Two or more contend for a lock; the ${usual}`,
     });
   const changed = { ...story, workload: { ...story.workload, contenders } };
-  const [stray] = strayNames(changed);
-  if (stray) throw new UsageError(`--contenders ${contenders}: ${stray.message}`, { hint: `The ${usual}` });
+  const [unknown] = unknownReferences(changed);
+  if (unknown) throw new UsageError(`--contenders ${contenders}: ${unknown.message}`, { hint: `The ${usual}` });
   return changed;
 };
 

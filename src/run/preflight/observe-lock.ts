@@ -29,19 +29,19 @@ import {
   hasExpired,
   keyGoneBeforeEnter,
   keyOfLock,
-  leaseOf,
   leaseOfSession,
   noKeyFound,
+  observedLeaseOf,
   RELEASE_LIMIT,
   releasedBeforeEnter,
   releasedKeys,
+  remainingTtl,
   removedKeys,
-  timeLeft,
   UnseenLock,
   valueIn,
 } from './observed-keys.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
-import { checkSecondCopyAsks, competeForLock, isRefusal } from './second-copy.ts';
+import { checkSecondCopyAsks, competeForLock, isRefusedAcquire } from './second-copy.ts';
 import { completeLease, shortLeaseOn } from './seen-lease.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 
@@ -210,7 +210,7 @@ const inspectFirstHold = async (
     newKeys = [...held.keys()];
     if (newKeys.length === 0 || mayKeepKey) throw new UnseenLock();
   }
-  const readsTtl = leaseOf([held], keyOfLock(word, held, newKeys)).ownTtl === undefined && !clientsOf(on)?.sessions;
+  const readsTtl = observedLeaseOf([held], keyOfLock(word, held, newKeys)).ownTtl === undefined && !clientsOf(on)?.sessions;
   if (newKeys.length > 0) bed.startSecondCopy(readsTtl ? shortLeaseOn(on, ttl) : undefined);
   await endHold(bed, name, word);
   if (newKeys.length === 0) throw keyGoneBeforeEnter(name, word, events) ?? noKeyFound(name, on);
@@ -252,7 +252,7 @@ const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTra
   ...reported,
   key,
   ownTtl: PREFLIGHT_TTL,
-  ...leaseOf([keysDuringHold], key),
+  ...observedLeaseOf([keysDuringHold], key),
   keepsLock: true,
   sameValue: false,
   fenced: false,
@@ -268,7 +268,7 @@ const keysOfRelease = async (bed: PreflightBed, word: string, held: Keys, newKey
 /** The lock is not granted again before the next period, so one hold must show its traits. */
 const inspectPeriodicHold = async (bed: PreflightBed, name: string, { reported, key, keysDuringHold }: FirstHold): Promise<LockTraits> => {
   await checkSecondCopyAsks(bed, name, reported.word);
-  return { ...reported, key, ...leaseOf([keysDuringHold], key), sameValue: false, fenced: false };
+  return { ...reported, key, ...observedLeaseOf([keysDuringHold], key), sameValue: false, fenced: false };
 };
 
 /** The copy holds the lock again, and a second copy asks for it. This shows the lease, and whether each holder writes a value of its own. */
@@ -295,8 +295,10 @@ const inspectSecondHold = async (
   const keepsValue = value === valueIn(held, key);
   const session = await servers.session(key);
   const inValue =
-    can(on, 'redis') && hasOneHolder(contract) ? leaseInValue(contentIn(heldAgain, key), bed.wall, timeLeft(heldAgain, key)) : undefined;
-  const lease = session ? await leaseOfSession(bed, key, session) : leaseOf([held, heldAgain], key);
+    can(on, 'redis') && hasOneHolder(contract)
+      ? leaseInValue(contentIn(heldAgain, key), bed.wall, remainingTtl(heldAgain, key))
+      : undefined;
+  const lease = session ? await leaseOfSession(bed, key, session) : observedLeaseOf([held, heldAgain], key);
   const patience = can(on, 'queues') ? QUEUE_PATIENCE : 0;
   // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
   const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience, contract, say };
@@ -334,7 +336,7 @@ export const firstEnter = async (
     await checkConfined(bed, name);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
     if (mayBeService && (await actsAsService(bed)) && !bed.events.some(isEnter)) throw new ServiceFound();
-    const refusal = bed.events.find(isRefusal);
+    const refusal = bed.events.find(isRefusedAcquire);
     if (isReported || !refusal || millis(bed.now - refusal.at) < SILENT_WAIT) return;
     isReported = true;
     const lastLine = bed.lastLineOf(FIRST_COPY);
@@ -342,7 +344,7 @@ export const firstEnter = async (
   };
   const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_COPY, isEnter, check);
   if (enter?.type === 'enter') return enter;
-  const refusal = bed.events.findLast(isRefusal);
+  const refusal = bed.events.findLast(isRefusedAcquire);
   if (refusal?.type === 'fail')
     throw new InfrastructureError(
       `${name} never got the lock, though nobody else had it. The reason of the last refusal: ${refusal.reason}`,

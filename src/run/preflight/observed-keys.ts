@@ -18,7 +18,7 @@ export const valueIn = (keys: Keys, key: string): string | undefined => keys.get
 /** Everything that the key stores, including the times that a renewal changes. */
 export const contentIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.content ?? valueIn(keys, key);
 
-export const timeLeft = (keys: Keys, key: string): Millis => {
+export const remainingTtl = (keys: Keys, key: string): Millis => {
   const { pttl = FOR_EVER } = keys.get(key)?.[0] ?? {};
   return pttl === FOR_EVER ? Number.POSITIVE_INFINITY : pttl;
 };
@@ -43,7 +43,7 @@ export const keyOfLock = (word: string, held: Keys, released: readonly string[])
   const score = (key: string): number => Number(key === word) * 4 + Number(expires(held, key)) * 2 + Number(key.includes(word));
   // A database row may have several times: the earliest ends the lease.
   const compare = (one: string, other: string): number =>
-    score(other) - score(one) || Math.sign(timeLeft(held, one) - timeLeft(held, other)) || one.localeCompare(other);
+    score(other) - score(one) || Math.sign(remainingTtl(held, one) - remainingTtl(held, other)) || one.localeCompare(other);
   return released.toSorted(compare)[0] ?? '';
 };
 
@@ -113,7 +113,7 @@ export const roundedLease = (longest: Millis, asked = PREFLIGHT_TTL): Pick<LockT
   return longest <= asked && longest > asked - Math.min(900, asked / 4) ? {} : { ownTtl: Math.ceil(longest / 100) * 100 };
 };
 
-export const leaseOf = (snapshots: readonly Keys[], key: string): Pick<LockTraits, 'ownTtl'> =>
+export const observedLeaseOf = (snapshots: readonly Keys[], key: string): Pick<LockTraits, 'ownTtl'> =>
   roundedLease(Math.max(...snapshots.flatMap((keys) => (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease))));
 
 /** A holder that renews its session does so before this share of the session's time is over. */

@@ -18,7 +18,7 @@ const GRANT_MARGIN: Millis = 300;
 const GRANT_LIMIT: Millis = 10_000;
 const QUEUE_INTERVAL: Millis = 20;
 
-export const isRefusal = (event: HistoryEvent): boolean => event.type === 'fail' && event.f === 'acquire' && !event.waits;
+export const isRefusedAcquire = (event: HistoryEvent): boolean => event.type === 'fail' && event.f === 'acquire' && !event.waits;
 
 /** Waits until the second copy asks for the lock, and checks that it is the same one. Its gate is closed, so it does not get it yet. */
 export const checkSecondCopyAsks = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
@@ -111,7 +111,7 @@ export const competeForLock = async (
   const answer = await bed
     .next(
       'its second copy to be refused',
-      (event) => event.writer === SECOND_COPY && (event.type === 'enter' || isRefusal(event)),
+      (event) => event.writer === SECOND_COPY && (event.type === 'enter' || isRefusedAcquire(event)),
       Math.max(patience, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
     )
     .finally(() => answered.abort());

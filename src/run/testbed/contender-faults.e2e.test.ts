@@ -18,7 +18,7 @@ import { Watch } from '../nemesis/watch.ts';
 import { Contenders } from './contenders.ts';
 import { assignCustomLock } from './environment.ts';
 
-/** Who is killed while it holds keeps its next life out for one ttl. */
+/** A killed holder's key blocks its restarted process for one lease. */
 const WORKLOAD = { contenders: 1, ttl: 500, hold: [5, 10], think: [1, 2], retry: [1, 2] } as const;
 const WORK_TRAITS = { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false, jobDuration: 100 };
 

@@ -55,7 +55,7 @@ export class ContenderProcess {
   #alive = true;
   /** It has got a custom lock, which may start processes outside its group. */
   #hasFamily = false;
-  /** Those processes, while a fault has stopped them. */
+  /** The stray processes that a fault has stopped. */
   #stoppedStrays: readonly number[] = [];
   /** We killed it: that is not a failure. */
   #killed = false;

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { isFreePort, namesIn, scriptsOf, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import { isFreePort, placeholderNamesIn, scriptsOf, templatesOf, templateTextsOf } from '../../locks/custom/placeholders.ts';
 import type { CopyAssignment, CustomLock, Templates } from '../../model/custom-lock.ts';
 import { DATA_NODE, DATABASES } from '../../model/data.ts';
 import { InfrastructureError } from '../../model/errors.ts';
@@ -62,9 +62,9 @@ export class CopyResources implements Disposable {
     this.#templates = templatesOf({ ...ofData, ...environment }, on === 'other');
     // A replay does not have the variables of its run.
     checkFreePorts(source, this.#templates);
-    const ofProgram = namesIn(textsOf(source, this.#templates));
+    const ofProgram = placeholderNamesIn(templateTextsOf(source, this.#templates));
     this.needsLocalhost = ofProgram.some((name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')));
-    this.#names = [...new Set([...ofProgram, ...namesIn(scriptsOf(source))])];
+    this.#names = [...new Set([...ofProgram, ...placeholderNamesIn(scriptsOf(source))])];
     this.#folder = makeTempFolder(project);
     this.#shortPath = this.#names.includes('folder') ? makeShortPath(this.#folder) : this.#folder;
     if (this.#isShared) chmodSync(this.#folder, 0o711);

@@ -1,7 +1,14 @@
 /** Finds mistakes in the placeholders of a custom lock before it starts. */
 
 import { distance } from 'fastest-levenshtein';
-import { isFreePort, namesIn, scriptsOf, serverPlaceholders, templatesOf, textsOf } from '../../locks/custom/placeholders.ts';
+import {
+  isFreePort,
+  placeholderNamesIn,
+  scriptsOf,
+  serverPlaceholders,
+  templatesOf,
+  templateTextsOf,
+} from '../../locks/custom/placeholders.ts';
 import type { CustomLock, Source, Templates } from '../../model/custom-lock.ts';
 import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -23,9 +30,9 @@ export const checkNamesServer = (placeholders: readonly string[], servers: reado
 
 /** @throws UsageError if `--load` uses a free port that the program does not get */
 export const checkFreePorts = (source: Source, templates: Templates): void => {
-  const passed = namesIn(textsOf(source, templates));
+  const passed = placeholderNamesIn(templateTextsOf(source, templates));
   const load = source.kind === 'program' ? (source.service?.load ?? '') : '';
-  const missing = namesIn([load]).find((name) => isFreePort(name) && !passed.includes(name));
+  const missing = placeholderNamesIn([load]).find((name) => isFreePort(name) && !passed.includes(name));
   if (missing !== undefined)
     throw new UsageError(`--load uses {${missing}}, and the service does not get that port`, {
       hint: `Pass it as an argument (--port {${missing}}), or as a variable (--env PORT={${missing}}).`,
@@ -57,7 +64,7 @@ export const nearMisses = (
     ...serverPlaceholders(servers, on !== 'other' || servers.length === 1),
   ];
   const isAbsentServer = (name: string): boolean => on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
-  const unknown = namesIn([...textsOf(source, templates), ...scriptsOf(source)]).filter(
+  const unknown = placeholderNamesIn([...templateTextsOf(source, templates), ...scriptsOf(source)]).filter(
     (name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name),
   );
   const misspelt = unknown.flatMap((name) => {

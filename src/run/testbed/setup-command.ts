@@ -29,8 +29,8 @@ export const setupOf = (script: string, program: UsersProgram, { cluster, server
   limit: LIMIT,
   async run() {
     await using shell = await openShell(program, copy, (open) => withoutLinks(cluster, servers, open));
-    const over = new AbortController();
-    const { end, output } = await within(LIMIT, 'the end of --setup', shell.run(script, over.signal), signal).finally(() => over.abort());
+    const stop = new AbortController();
+    const { end, output } = await within(LIMIT, 'the end of --setup', shell.run(script, stop.signal), signal).finally(() => stop.abort());
     appendFileSync(log, output);
     if (end !== 0) throw setupFailure(end, output);
   },

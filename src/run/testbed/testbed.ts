@@ -40,7 +40,7 @@ export interface TestbedOptions
 }
 
 /** The lock that contenders compete for, and their workload. */
-export interface Task extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
+export interface LockTask extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
   readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
   /** Contenders that make no attempt until their gate opens. */
   readonly waiting: readonly string[];
@@ -110,7 +110,7 @@ export class Testbed implements AsyncDisposable {
   }
 
   /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
-  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ttlOf, ...task }: Task): Promise<void> {
+  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ttlOf, ...task }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.

@@ -1,6 +1,6 @@
 /** Answers the calls of the process that has started this one as a ChildProgram. */
 import { messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
-import type { Call, FromChild } from './child-program.ts';
+import type { ChildCall, FromChild } from './child-program.ts';
 
 const send = (message: FromChild): void => {
   if (process.connected) process.send?.(message, undefined, undefined, () => {}); // the parent may have just ended
@@ -14,7 +14,7 @@ const completeMessage = (error: unknown): string =>
   error instanceof RedlockChaosError ? [error.sentence, ...error.choices.map((choice) => `  ${choice}`)].join('\n') : messageOf(error);
 
 export const answerCalls = (answerTo: (request: never) => Promise<unknown>): void => {
-  process.on('message', async ({ id, request }: Call) => {
+  process.on('message', async ({ id, request }: ChildCall) => {
     try {
       send({ id, answer: await answerTo(request as never) });
     } catch (error) {

@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { programOf } from './package-root.ts';
 
-export interface Call {
+export interface ChildCall {
   readonly id: number;
   readonly request: unknown;
 }
@@ -65,7 +65,7 @@ export class ChildProgram implements AsyncDisposable {
       this.#pending.set(id, { resolve: (answer) => resolve(answer as Answer), reject });
       this.#keepAlive(true);
       // If it has ended, `close` rejects the call.
-      if (this.#child.connected) this.#child.send({ id, request } satisfies Call, () => {});
+      if (this.#child.connected) this.#child.send({ id, request } satisfies ChildCall, () => {});
       else void this.#ended.then(() => reject(new InfrastructureError('the process with the servers has ended')));
     });
   }

@@ -2,12 +2,12 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import { connectionsOfGroups, fromLsof, fromProc } from './connections.ts';
+import { connectionsFromProc, connectionsOfGroups, fromLsof } from './connections.ts';
 
 const hasLsof = spawnSync('lsof', ['-v']).error === undefined;
 
 const SOURCES = [
-  ['/proc', fromProc, process.platform === 'linux'],
+  ['/proc', connectionsFromProc, process.platform === 'linux'],
   ['lsof', fromLsof, hasLsof],
   ['what is there', connectionsOfGroups, hasLsof || process.platform === 'linux'],
 ] as const;

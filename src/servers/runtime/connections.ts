@@ -65,7 +65,7 @@ export const recentConnections = (): { readonly local: string; readonly remote: 
 /** For each leader of a process group, the servers (`host:port`) to which other processes of the group are connected. */
 export type GroupConnections = ReadonlyMap<number, ReadonlySet<string>>;
 
-export const fromProc = (leaders: readonly number[]): GroupConnections => {
+export const connectionsFromProc = (leaders: readonly number[]): GroupConnections => {
   const sockets = new Map(leaders.map((leader): [number, string[]] => [leader, []]));
   for (const [pid, { group }] of membersOf(leaders)) if (pid !== group) sockets.get(group)?.push(...socketsOf(pid));
   findPeers([...sockets.values()].flat());
@@ -104,7 +104,7 @@ const listBatch = async (): Promise<GroupConnections | undefined> => {
   await setImmediate();
   const leaders = batch?.leaders ?? [];
   batch = undefined;
-  return existsSync('/proc/self/net/tcp') ? fromProc(leaders) : fromLsof(leaders);
+  return existsSync('/proc/self/net/tcp') ? connectionsFromProc(leaders) : fromLsof(leaders);
 };
 
 /** Runs that ask at the same time share one listing. Undefined if this machine has neither /proc nor `lsof`. */

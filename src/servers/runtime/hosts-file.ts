@@ -22,12 +22,12 @@ exec "$@"`;
 /** `hosts`: an address for each name. They replace what `original` says of these names. */
 export const hostsFileWith = (original: string, hosts: ReadonlyMap<string, string>): string => {
   const replaced = new Set([...hosts.keys()].map((name) => name.toLowerCase()));
-  const kept = original
+  const otherLines = original
     .split('\n')
     .map((line) => (line.replace(/#.*/, '').match(/\S+/g) ?? []).filter((word) => !replaced.has(word.toLowerCase())))
     // Lists of blocked hosts may be longer than an argument can be.
     .filter(([address, name]) => name !== undefined && address !== '0.0.0.0');
-  return [...[...hosts].map(([name, address]) => [address, name]), ...kept].map((words) => words.join(' ')).join('\n');
+  return [...[...hosts].map(([name, address]) => [address, name]), ...otherLines].map((words) => words.join(' ')).join('\n');
 };
 
 /** The program keeps the process id, and its user. */

@@ -24,7 +24,7 @@ export interface ProcessTable {
   isRunnable(group: number): boolean;
   /** The CPU time of the group's processes without its leader. */
   cpuOfMembers(leader: number): Millis;
-  /** Of all processes. Slow. */
+  /** Reads every process of the machine, which is slow. */
   relations(): Relations[];
   /** Command lines, by pid. */
   commands(): ReadonlyMap<number, string>;

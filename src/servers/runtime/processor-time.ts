@@ -111,7 +111,7 @@ export class ProgramMeter implements Disposable {
 
 let ownSchedstat: number | undefined;
 
-/** Of this process's main thread. It needs `hasProcessorTime`. */
+/** How long this process's main thread has waited for a CPU. It needs `hasProcessorTime`. */
 export const ownWaitForCpu = (): Nanos => {
   ownSchedstat ??= openSync(`/proc/${process.pid}/schedstat`, 'r');
   return timeIn(reread(ownSchedstat)).waited;

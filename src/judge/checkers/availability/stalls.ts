@@ -65,7 +65,7 @@ type Standstill = StallFinding & { readonly from: Nanos; readonly to: Nanos };
 
 export interface StallSummary {
   readonly hanging: readonly Finding[];
-  /** One that a slow machine may have caused does not count. */
+  /** A standstill that a slow machine may have caused does not count. */
   readonly standstills: readonly Standstill[];
 }
 

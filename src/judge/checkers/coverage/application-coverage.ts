@@ -17,7 +17,7 @@ import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
-import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, hasFailed } from './coverage-rule.ts';
+import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, hasCheckFailed } from './coverage-rule.ts';
 import { isPromptHandover } from './handovers.ts';
 
 const copyOf = ({ contender }: Hold): string => processOf(contender);
@@ -55,7 +55,7 @@ interface TestedHold {
   readonly successors: ReadonlyMap<Hold, Hold>;
   /** The faults that acted during the hold. */
   readonly during: readonly FaultSpan[];
-  /** Those of them that singled out its copy. */
+  /** The faults that singled out its copy. */
   readonly own: readonly FaultSpan[];
 }
 
@@ -101,7 +101,7 @@ export class ApplicationCoverage implements CoverageRule {
     // These stories end only when the work has gone on, or the slow copy has had its turn.
     if (this.#run.work.of(hold)?.outcome === 'failed' || this.#hasSlowCopy) return undefined;
     if (own.some(({ kind }) => effectsOf(kind).killsContender))
-      return hasFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold)
+      return hasCheckFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold)
         ? undefined
         : `No other copy took over ${keyInProse(hold.key)}, although other work went on.`;
     const tested = { hold, successors, during, own };

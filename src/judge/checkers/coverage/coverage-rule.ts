@@ -6,29 +6,29 @@ import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 
 /** A reason why the run proves nothing. A sentence is enough where it is about no lines of the history. */
-export type Gap = string | Finding;
+export type CoverageGap = string | Finding;
 
 export interface FaultOutcome {
   /** It hit the rule's `target`. */
   readonly met: boolean;
   /** Why it tested nothing, whether or not it met its target. */
-  readonly gap?: Gap | undefined;
+  readonly gap?: CoverageGap | undefined;
 }
 
-/** Of the faults that the story requires to meet their target. */
+/** The coverage of the faults that must meet their target. */
 export interface FaultCoverage {
   readonly required: number;
   readonly met: number;
-  /** Those of unmet faults come first. */
-  readonly gaps: readonly Gap[];
-  readonly neverInjected: readonly Gap[];
+  /** The gaps of unmet faults come first. */
+  readonly gaps: readonly CoverageGap[];
+  readonly neverInjected: readonly CoverageGap[];
 }
 
 export interface Assessment extends Pick<CheckResult, 'measured'> {
   /** `attempts` is null if the history does not record them. */
   readonly values: CheckResult['values'] & { readonly grants: number; readonly attempts: number | null; readonly contended: number };
   /** Empty if the run has tested the lock. */
-  readonly gaps: readonly Gap[];
+  readonly gaps: readonly CoverageGap[];
 }
 
 /** Both methods are called after the last line. `before`: the results of the other checks. */
@@ -51,7 +51,7 @@ export const gapAt = (lines: readonly number[], text: string): Finding => ({
   counts: true,
 });
 
-export const hasFailed = (results: readonly CheckResult[], check: CheckName): boolean =>
+export const hasCheckFailed = (results: readonly CheckResult[], check: CheckName): boolean =>
   results.some(({ name, verdict }) => name === check && verdict === 'fail');
 
 /** The remedy for a fault that came while the lock was free. */

@@ -151,7 +151,7 @@ describe('coverage', () => {
     expect(works(1_000).findings.map(({ text }) => text)).toEqual([
       'c1 had to stop its work after 1.0 s: its lock said that it had lost lock:orders, and still had it. So no work outlasted a lease. Check how the lock renews its lease.',
     ]);
-    // Who does not renew its lease has to leave when it ends.
+    // A holder that does not renew its lease has to leave when it ends.
     expect(works(2_700).verdict).toBe('pass');
   });
 

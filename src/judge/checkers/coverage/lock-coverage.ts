@@ -26,7 +26,7 @@ import {
   type FaultCoverage,
   type FaultOutcome,
   gapAt,
-  hasFailed,
+  hasCheckFailed,
   mustMeet,
 } from './coverage-rule.ts';
 import { FaultOnLock } from './fault-on-lock.ts';
@@ -180,7 +180,7 @@ export class LockCoverage implements CoverageRule {
   #whyUntested({ fault, met, bystanders, tested, unchallenged }: FaultOnLock, before: readonly CheckResult[]): string | undefined {
     if (!met) return this.#refused ? undefined : unmetInWords(fault.words, bystanders);
     // A lock that lets nobody in, and an unproved fault, are reported elsewhere.
-    if (hasFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
+    if (hasCheckFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
     // A holder may die at once, before any rival has asked.
     if (effectsOf(fault.kind).terminates) return undefined;
     const early = this.#unreadyServers.releasedEarly(fault);
@@ -210,7 +210,7 @@ export class LockCoverage implements CoverageRule {
     const losses = [...unmetLossesOfGrants(this.#run, before), ...this.#outlivedLeases.findings(before)];
     const uncontended = this.#whyUncontended();
     // A lock that lets nobody in cannot get through its story.
-    const isAvailable = !hasFailed(before, 'liveness');
+    const isAvailable = !hasCheckFailed(before, 'liveness');
     const grants = this.#run.holds.grants.length;
     return {
       measured: this.#measured(faults, grants),

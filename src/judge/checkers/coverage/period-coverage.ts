@@ -9,7 +9,14 @@ import { plural } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import { type Handlers, inOrder } from '../checker.ts';
-import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, type Gap, hasFailed } from './coverage-rule.ts';
+import {
+  type Assessment,
+  type CoverageGap,
+  type CoverageRule,
+  type FaultCoverage,
+  type FaultOutcome,
+  hasCheckFailed,
+} from './coverage-rule.ts';
 import { LateCopies } from './late-copies.ts';
 import { LostPeriod } from './lost-period.ts';
 
@@ -75,8 +82,8 @@ export class PeriodCoverage implements CoverageRule {
     const { contendedPeriods } = this.#lateCopies;
     const hasFinished = holds.all.some(({ end }) => end === 'exit');
     // A lock that has failed needs no further proof that it was tested.
-    const needsRival = !hasFailed(before, 'liveness') && !hasFailed(before, 'once-per');
-    const gaps: Gap[] = [];
+    const needsRival = !hasCheckFailed(before, 'liveness') && !hasCheckFailed(before, 'once-per');
+    const gaps: CoverageGap[] = [];
     if (!hasFinished) gaps.push('No job was finished, so nothing was tested.');
     else if (needsRival && contendedPeriods === 0)
       gaps.push('No second copy was seen to ask for work that had begun, so nothing was tested. Check that every copy has the timer.');

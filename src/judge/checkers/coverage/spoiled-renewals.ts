@@ -3,10 +3,10 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Outcome } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
-import { type Gap, gapAt } from './coverage-rule.ts';
+import { type CoverageGap, gapAt } from './coverage-rule.ts';
 
 export class SpoiledRenewals {
-  readonly gaps: Gap[] = [];
+  readonly gaps: CoverageGap[] = [];
   readonly #run: RunState;
   /** By holder: the servers without a fault that did not answer its latest renewal, if that failed. */
   readonly #silent = new Map<string, readonly string[]>();

@@ -14,7 +14,7 @@ import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 import { ContractUse } from './contract-use.ts';
-import { type Assessment, type CoverageRule, type FaultCoverage, type FaultOutcome, type Gap, mustMeet } from './coverage-rule.ts';
+import { type Assessment, type CoverageGap, type CoverageRule, type FaultCoverage, type FaultOutcome, mustMeet } from './coverage-rule.ts';
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
 import { whyLateGrantIsUntested } from './late-grants.ts';
@@ -135,7 +135,7 @@ export class WorkCoverage implements CoverageRule {
     return { met: fault?.met === true, gap: fault?.whyUntested };
   }
 
-  #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly Gap[] {
+  #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly CoverageGap[] {
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
     const lateGrant = this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);

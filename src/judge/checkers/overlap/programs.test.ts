@@ -30,7 +30,7 @@ describe('that it is inside', () => {
       one.acquireAndEnter('c2').exitAndRelease('c2').line('c1', { type: 'inside', op: 1, key: KEY }).line('c1', left),
     );
     expect(check(history.finish())).toMatchObject({ verdict: 'fail', values: { 'split-brain': 1 } });
-    // Of another stay it says nothing.
+    // It says nothing about another hold.
     const other = story((one) =>
       one.acquireAndEnter('c2').exitAndRelease('c2').line('c1', { type: 'inside', op: 7, key: KEY }).line('c1', left),
     );

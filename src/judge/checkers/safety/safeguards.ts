@@ -58,16 +58,16 @@ export const callTokensCheck = (run: RunState): Checker => ({
   name: 'fencing',
   on: {},
   conclude() {
-    const given = run.work.pieces.filter(({ fencing }) => fencing !== undefined).length;
+    const tokenCount = run.work.pieces.filter(({ fencing }) => fencing !== undefined).length;
     const findings = reusedToken(run);
     return {
       name: 'fencing',
-      verdict: given > 0 && findings.length === 0 ? 'pass' : 'info',
+      verdict: tokenCount > 0 && findings.length === 0 ? 'pass' : 'info',
       measured:
-        given === 0
+        tokenCount === 0
           ? { what: 'fencing tokens', value: 'the lock gives none' }
-          : { what: plural(given, 'fencing token'), value: findings.length > 0 ? 'some repeat' : 'none repeats' },
-      values: { given, bad: findings.length },
+          : { what: plural(tokenCount, 'fencing token'), value: findings.length > 0 ? 'some repeat' : 'none repeats' },
+      values: { given: tokenCount, bad: findings.length },
       findings,
     };
   },

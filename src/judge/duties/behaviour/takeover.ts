@@ -11,7 +11,7 @@ import type { Nanos } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, CLEANUP_TIME, leastRemaining, REACTION_TIME } from '../../../model/tolerances.ts';
 import type { RoundKind } from '../../../model/trial.ts';
 import { type Accusation, askLine, endLine, enterLine } from '../proof.ts';
-import { patienceOf } from '../stalls.ts';
+import { orphanLifetimeOf } from '../stalls.ts';
 import { isAttempt } from './calm-holds.ts';
 
 interface Takeover {
@@ -67,7 +67,7 @@ const CAUSES = { wait: ['a long wait', 'a longer wait'], holds: ['several holds'
 const growingLease = (cause: 'work' | keyof typeof CAUSES, { slowest, bound }: Control, run: RunState): Accusation | undefined => {
   const [short, long] = takeoversOf(`takeover-after-${cause}`, run);
   // A holder dies at any point between two renewals.
-  const tolerance = Math.max(BUSY_DELAY, leastRemaining(patienceOf(run)));
+  const tolerance = Math.max(BUSY_DELAY, leastRemaining(orphanLifetimeOf(run)));
   if (!short || !long || short.most <= bound || long.least <= short.most + tolerance) return undefined;
   const after = (takeover: Takeover): string =>
     cause === 'work'

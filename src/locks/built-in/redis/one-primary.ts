@@ -5,7 +5,7 @@ import type { Granted, Lock, LockContext, Refused, ReleaseOrExtension, Unanswere
 import type { RedisNode } from './redis-node.ts';
 
 /** Checks a grant before it is reported. @returns a reason to release the lock again, if there is one */
-export type GrantCheck = () => Promise<string | undefined>;
+export type GrantValidator = () => Promise<string | undefined>;
 
 export const failedOutcome = (answer: NodeAnswer): ReleaseOrExtension => {
   const answers = [answer];
@@ -21,7 +21,7 @@ const outcomeOf = (answer: NodeAnswer): ReleaseOrExtension =>
 export type AcquireRequest = (key: string, token: string) => Promise<{ readonly answer: NodeAnswer; readonly fencing?: string }>;
 
 interface PrimaryLockOptions {
-  readonly checkGrant?: GrantCheck | undefined;
+  readonly checkGrant?: GrantValidator | undefined;
   readonly ask?: AcquireRequest;
 }
 

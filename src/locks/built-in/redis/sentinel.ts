@@ -4,7 +4,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { choiceOption, countOption, numberOption } from '../options.ts';
-import { type GrantCheck, onePrimaryLock } from './one-primary.ts';
+import { type GrantValidator, onePrimaryLock } from './one-primary.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
 const OPTIONS = {
@@ -19,7 +19,7 @@ const OPTIONS = {
 const SENTINEL_LIMIT: Millis = 1_000;
 
 /** WAIT returns the number of replicas, and does not fail if they are too few. So the caller must check it. */
-const replicationCheck = (node: RedisNode, { options }: LockContext): GrantCheck | undefined => {
+const replicationCheck = (node: RedisNode, { options }: LockContext): GrantValidator | undefined => {
   const wanted = OPTIONS.wait.read(options);
   const limit = OPTIONS.waitTimeout.read(options);
   if (wanted === 0) return undefined;

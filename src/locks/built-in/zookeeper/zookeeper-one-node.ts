@@ -6,10 +6,10 @@ import { pause } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
-import { folderOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
+import { queuePathOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
 import { int, NO_NODE, NODE_EXISTS, text } from '../../../servers/kinds/zookeeper/wire-client.ts';
 import { withMistake } from '../with-mistake.ts';
-import { ANY_VERSION, EVERYBODY, isRefusal, ZOOKEEPER_OPTIONS, zookeeper } from './zookeeper.ts';
+import { ANY_VERSION, EVERYBODY, isRefusedWith, ZOOKEEPER_OPTIONS, zookeeper } from './zookeeper.ts';
 import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 
 const EPHEMERAL = 1;
@@ -26,10 +26,10 @@ class NodeLock implements Lock {
   async acquire(key: string): Promise<Granted | Refused | Unanswered> {
     const session = this.#session;
     try {
-      await session.ask('create', text(folderOf(key)), int(0), ...EVERYBODY, int(EPHEMERAL));
+      await session.ask('create', text(queuePathOf(key)), int(0), ...EVERYBODY, int(EPHEMERAL));
     } catch (error) {
       const reason = messageOf(error);
-      if (isRefusal(error, NODE_EXISTS)) return { outcome: 'refused', reason: 'held by another', answers: [session.said('refused')] };
+      if (isRefusedWith(error, NODE_EXISTS)) return { outcome: 'refused', reason: 'held by another', answers: [session.said('refused')] };
       if (error instanceof UnsentError) return { outcome: 'refused', reason, answers: [session.said('unsent', reason)] };
       return { outcome: 'unknown', reason, answers: [session.said('error', reason)] };
     }
@@ -42,11 +42,11 @@ class NodeLock implements Lock {
   async release(key: string): Promise<ReleaseOrExtension> {
     for (;;) {
       try {
-        await this.#session.ask('delete', text(folderOf(key)), ANY_VERSION);
+        await this.#session.ask('delete', text(queuePathOf(key)), ANY_VERSION);
         return { outcome: 'done', answers: [this.#session.said('1')] };
       } catch (error) {
         const reason = messageOf(error);
-        if (isRefusal(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
+        if (isRefusedWith(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
         if (this.#stop.signal.aborted) return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
         await pause(AGAIN, this.#stop.signal).catch(() => {});
       }

@@ -16,7 +16,7 @@ import type {
   Unanswered,
 } from '../../../model/lock.ts';
 import { type Millis, millis } from '../../../model/time.ts';
-import { byNumber, folderOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
+import { byNumber, queuePathOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
 import { flag, int, NO_NODE, NODE_EXISTS, text, ZookeeperRefusal } from '../../../servers/kinds/zookeeper/wire-client.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
@@ -49,7 +49,7 @@ const EPHEMERAL_IN_LINE = 3;
 export const ANY_VERSION = int(-1);
 const AGAIN: Millis = 50;
 
-export const isRefusal = (error: unknown, code: number): boolean => error instanceof ZookeeperRefusal && error.code === code;
+export const isRefusedWith = (error: unknown, code: number): boolean => error instanceof ZookeeperRefusal && error.code === code;
 
 class WaitQueue {
   readonly #session: ZookeeperSession;
@@ -75,10 +75,10 @@ class WaitQueue {
     try {
       return await this.#create(folder, name);
     } catch (error) {
-      if (!isRefusal(error, NO_NODE)) throw error;
+      if (!isRefusedWith(error, NO_NODE)) throw error;
     }
     await this.#session.ask('create', text(folder), int(0), ...EVERYBODY, int(0)).catch((error: unknown) => {
-      if (!isRefusal(error, NODE_EXISTS)) throw error;
+      if (!isRefusedWith(error, NODE_EXISTS)) throw error;
     });
     return this.#create(folder, name);
   }
@@ -98,7 +98,7 @@ class WaitQueue {
 
   /** Enters the queue, and waits for the lock. */
   async acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
-    const [folder, name] = [folderOf(key), `${this.#draw()}-`];
+    const [folder, name] = [queuePathOf(key), `${this.#draw()}-`];
     let isQueued = false;
     try {
       const { own, fencing } = await this.#enter(folder, name);
@@ -106,7 +106,7 @@ class WaitQueue {
       const reason = await this.#waitForTurn(folder, own, signal);
       if (reason === undefined) return this.#granted(own, fencing);
       await this.#delete(`${folder}/${own}`).catch((error: unknown) => {
-        if (!isRefusal(error, NO_NODE)) void this.#removeEntry(folder, name);
+        if (!isRefusedWith(error, NO_NODE)) void this.#removeEntry(folder, name);
       });
       return { outcome: 'refused', reason, answers: [this.#session.said('refused')] };
     } catch (error) {
@@ -162,20 +162,20 @@ class WaitQueue {
         for (const node of left) await this.#delete(`${folder}/${node}`);
         return;
       } catch (error) {
-        if (isRefusal(error, NO_NODE)) return;
+        if (isRefusedWith(error, NO_NODE)) return;
         await pause(AGAIN, this.#stop.signal).catch(() => {});
       }
     }
   }
 
   async release(key: string, token: string): Promise<ReleaseOrExtension> {
-    const folder = folderOf(key);
+    const folder = queuePathOf(key);
     try {
       await this.#delete(`${folder}/${token}`);
       return { outcome: 'done', answers: [this.#session.said('1')] };
     } catch (error) {
       const reason = messageOf(error);
-      if (isRefusal(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
+      if (isRefusedWith(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
       void this.#removeEntry(folder, token);
       return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
     }
@@ -185,10 +185,10 @@ class WaitQueue {
   async extend(key: string, token: string): Promise<ReleaseOrExtension> {
     try {
       await this.#session.ask('sync', text('/'));
-      await this.#session.ask('exists', text(`${folderOf(key)}/${token}`), flag(false));
+      await this.#session.ask('exists', text(`${queuePathOf(key)}/${token}`), flag(false));
       return { outcome: 'done', until: this.#session.until, answers: [this.#session.said('1')] };
     } catch (error) {
-      if (isRefusal(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
+      if (isRefusedWith(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
       return { outcome: 'unknown', reason: messageOf(error), answers: [this.#session.said('error', messageOf(error))] };
     }
   }

@@ -7,7 +7,7 @@ import type { ServiceLog, ServiceTraits } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { can } from '../../../model/topology.ts';
 import { FIRST_COPY, type PreflightBed, SECOND_COPY } from '../../preflight/preflight-bed.ts';
-import { changesConnection, isHandedOver, keyUsesIn, kindWith, type LockKind, looksLikeLock } from './request-holds.ts';
+import { changesConnection, isHandedOver, type KeyFamily, keyUsesIn, kindWith, looksLikeLock } from './request-holds.ts';
 import { type SeenLog, seenLogOf } from './seen-log.ts';
 import { needsWitness, whichLock, wrongName } from './service-refusals.ts';
 import { locksInWords, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
@@ -55,7 +55,7 @@ const chooseLog = ({ on, contract }: ServiceContext, seen: SeenLog, { loadedAt, 
 };
 
 /** Whether one copy takes the key and another releases it, as a sender and a worker do. Only two copies can show that. */
-const isHandedOn = async ({ bed }: ServiceContext, { pattern, uses }: LockKind): Promise<boolean> => {
+const isHandedOn = async ({ bed }: ServiceContext, { pattern, uses }: KeyFamily): Promise<boolean> => {
   if (!uses.every(changesConnection)) return false;
   await bed.startCopy(SECOND_COPY);
   const usesSince = (since: number) => kindWith(pattern, keyUsesIn(bed.events, pattern)).uses.filter(({ from }) => from > since);
@@ -69,7 +69,7 @@ const isHandedOn = async ({ bed }: ServiceContext, { pattern, uses }: LockKind):
 };
 
 /** Undefined if the lock's requests cannot steer the service or witness its holds, and its log can. @throws UsageError if nothing can */
-const observeOnRedis = async (context: ServiceContext, kind: LockKind, sighting: Sighting): Promise<LockTraits | undefined> => {
+const observeOnRedis = async (context: ServiceContext, kind: KeyFamily, sighting: Sighting): Promise<LockTraits | undefined> => {
   const { name, options, contract, say } = context;
   const traits = serviceOnRedis(kind, sighting);
   const { log, busiestKey } = traits.service ?? {};

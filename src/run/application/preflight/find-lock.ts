@@ -18,7 +18,7 @@ import { matchesPattern } from '../../../model/service.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { FIRST_COPY, SECOND_COPY } from '../../preflight/preflight-bed.ts';
-import { mayExclude, patternOf } from './lock-forms.ts';
+import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 /** The holds that had a key of one form, such as `order:*`. */
 interface Candidate {
@@ -205,7 +205,7 @@ const describe = (candidate: Candidate, run: RunState): SeenLock => {
   const [first = ''] = serverKeys;
   const row = lockNameOf(first);
   // The watch of PostgreSQL follows only the locks that it knows by name.
-  const pattern = candidate.naming ?? (serverKeys.length === 1 ? keys.size > 1 && first : !row && patternOf(serverKeys));
+  const pattern = candidate.naming ?? (serverKeys.length === 1 ? keys.size > 1 && first : !row && commonPatternOf(serverKeys));
   const recurs = (work: string): boolean => run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
   const requests = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
   const isQueue =

@@ -9,7 +9,7 @@ const COMPOUND = /^(?:script|function|EXEC)\b/;
 export const mayExclude = (shape: string, hasLease: boolean): boolean => CONDITIONAL.test(shape) || (COMPOUND.test(shape) && hasLease);
 
 /** `order:*` for `order:7` and `order:12`. Of a single key, only the last part with a digit is taken for an ID: `:1:order:*` for `:1:order:7`. */
-export const patternOf = (keys: readonly string[]): string => {
+export const commonPatternOf = (keys: readonly string[]): string => {
   const all = [...new Set(keys)].map(partsOf);
   const [first = []] = all;
   const id = all.length === 1 ? first.findLastIndex((part) => /\d/.test(part)) : -1;

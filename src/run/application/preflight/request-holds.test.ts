@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { TapLines } from '../witness/tap-lines.fixture.ts';
-import { patternOf } from './lock-forms.ts';
+import { commonPatternOf } from './lock-forms.ts';
 import { isHandedOver, keyUsesIn } from './request-holds.ts';
 import { chooseKind, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
 
@@ -76,11 +76,11 @@ it.each([
   [['nightly', 'nightly'], 'nightly'],
   [['a:b', 'a:b:c'], 'a:b*'],
 ])('names %j as %s', (keys, pattern) => {
-  expect(patternOf(keys)).toBe(pattern);
+  expect(commonPatternOf(keys)).toBe(pattern);
 });
 
 it('does not take the version in a prefix for an ID', () => {
-  expect([[':1:order:7'], [':1:order:7', ':1:order:8']].map(patternOf)).toEqual([':1:order:*', ':1:order:*']);
+  expect([[':1:order:7'], [':1:order:7', ':1:order:8']].map(commonPatternOf)).toEqual([':1:order:*', ':1:order:*']);
 });
 
 it('finds a second lock that the user may mean, and no brief one', () => {

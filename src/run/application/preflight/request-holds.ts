@@ -6,7 +6,7 @@
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { countParts, matchesPattern, partsOf } from '../../../model/service.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
-import { mayExclude, patternOf } from './lock-forms.ts';
+import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 type Request = EventOf<'request'>;
 
@@ -106,17 +106,17 @@ export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyU
   mayExclude(shape, lease !== undefined) && !isOverwritten;
 
 /** The uses of one kind of lock. */
-export interface LockKind {
+export interface KeyFamily {
   readonly pattern: string;
   readonly uses: readonly KeyUse[];
 }
 
-export const timeHeld = ({ uses }: LockKind): Nanos => uses.reduce((sum, { from, to }) => sum + to - from, 0);
+export const timeHeld = ({ uses }: KeyFamily): Nanos => uses.reduce((sum, { from, to }) => sum + to - from, 0);
 
 const nameIn = (key: string): string | undefined => partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
 
 /** Groups uses by their request, their lease, and the first word and the length of their key. The kind that was held for the longest time comes first. */
-export const kindsOf = (uses: readonly KeyUse[]): LockKind[] => {
+export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
   const groups = new Map<string, KeyUse[]>();
   for (const use of uses) {
     const name = [use.acquire.shape, Math.round((use.lease ?? 0) / 500), countParts(use.key), nameIn(use.key)].join(' ');
@@ -125,12 +125,12 @@ export const kindsOf = (uses: readonly KeyUse[]): LockKind[] => {
       .get(name)
       ?.push(use);
   }
-  const kinds = [...groups.values()].map((group) => ({ pattern: patternOf(group.map(({ key }) => key)), uses: group }));
+  const kinds = [...groups.values()].map((group) => ({ pattern: commonPatternOf(group.map(({ key }) => key)), uses: group }));
   return kinds.toSorted((one, other) => timeHeld(other) - timeHeld(one));
 };
 
 /** A cache may match the pattern too. Only if no key is used as a lock do all of them count. */
-export const kindWith = (pattern: string, uses: readonly KeyUse[]): LockKind => {
+export const kindWith = (pattern: string, uses: readonly KeyUse[]): KeyFamily => {
   const matching = uses.filter(({ key }) => matchesPattern(pattern, key));
   return { pattern, uses: matching.some(looksLikeLock) ? matching.filter(looksLikeLock) : matching };
 };

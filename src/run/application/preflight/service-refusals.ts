@@ -3,7 +3,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
 import type { SeenCall } from '../work-address/call-route.ts';
-import type { LockKind } from './request-holds.ts';
+import type { KeyFamily } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
 export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
@@ -21,7 +21,7 @@ export interface Observation {
   readonly variable: string | undefined;
   readonly hasRequests: boolean;
   /** The keys on Redis that it used as locks. */
-  readonly kinds: readonly LockKind[];
+  readonly kinds: readonly KeyFamily[];
   readonly lines: readonly string[];
   readonly log: SeenLog | undefined;
   readonly calls: readonly SeenCall[];
@@ -101,7 +101,7 @@ export const whichCall = (name: string, calls: readonly SeenCall[]): UsageError 
     choices: calls.map(callInWords),
   });
 
-export const whichLock = (name: string, kinds: readonly LockKind[]): UsageError =>
+export const whichLock = (name: string, kinds: readonly KeyFamily[]): UsageError =>
   new UsageError(`${name} uses several locks: which one is to be tested?`, {
     hint: 'Name it:',
     choices: kinds.map(({ pattern }) => `--key '${pattern}'`),

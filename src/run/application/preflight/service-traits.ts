@@ -8,10 +8,10 @@ import { countParts, type ServiceLog, type ServiceOptions } from '../../../model
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
 import {
   busiestOf,
+  type KeyFamily,
   type KeyUse,
-  kindsOf,
+  keyFamiliesOf,
   kindWith,
-  type LockKind,
   looksLikeLock,
   mostAtOnce,
   timeHeld,
@@ -37,7 +37,7 @@ interface Sighting {
 }
 
 /** How the log's names stand in the keys, if most of them do so in one way. */
-const namingOf = ({ holds }: SeenLog, { uses }: LockKind): Pick<ServiceLog, 'prefix' | 'suffix'> | undefined => {
+const namingOf = ({ holds }: SeenLog, { uses }: KeyFamily): Pick<ServiceLog, 'prefix' | 'suffix'> | undefined => {
   const keys = new Set(uses.map(({ key }) => key));
   const namings = namingsIn([...keys], { writer: '', key: holds[0] ?? '' }).filter(
     ({ namedBy, lastWord }) => namedBy === 'key' && !lastWord,
@@ -49,18 +49,20 @@ const namingOf = ({ holds }: SeenLog, { uses }: LockKind): Pick<ServiceLog, 'pre
 };
 
 /** The lock to test: that of `--key`, the one that the log names, or the one that is held for the longest time. */
-export const chooseKind = (uses: readonly KeyUse[], log: SeenLog | undefined, { key }: ServiceOptions): LockKind | undefined => {
+export const chooseKind = (uses: readonly KeyUse[], log: SeenLog | undefined, { key }: ServiceOptions): KeyFamily | undefined => {
   if (key !== undefined) return [kindWith(key, uses)].find((kind) => kind.uses.length > 0);
-  const locks = kindsOf(uses.filter(looksLikeLock));
+  const locks = keyFamiliesOf(uses.filter(looksLikeLock));
   return (log && locks.find((kind) => namingOf(log, kind))) ?? locks[0];
 };
 
 /** Other locks that are held for so long that the user may mean them. A library's own lock, such as that of a queue, is held for a moment. */
-export const rivalKindsOf = (kind: LockKind, uses: readonly KeyUse[]): LockKind[] =>
-  kindsOf(uses.filter((use) => looksLikeLock(use) && !kind.uses.includes(use))).filter((other) => timeHeld(other) > timeHeld(kind) / 4);
+export const rivalKindsOf = (kind: KeyFamily, uses: readonly KeyUse[]): KeyFamily[] =>
+  keyFamiliesOf(uses.filter((use) => looksLikeLock(use) && !kind.uses.includes(use))).filter(
+    (other) => timeHeld(other) > timeHeld(kind) / 4,
+  );
 
 /** `since`: when the service began to work, or to get its load. */
-export const hasSeenEnough = ({ uses }: LockKind, since: Nanos, now: Nanos): boolean => {
+export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): boolean => {
   const recent = uses.filter(({ from }) => from >= since);
   const [first] = recent;
   if (!first) return now - since > RARE_LIMIT;
@@ -71,14 +73,14 @@ export const hasSeenEnough = ({ uses }: LockKind, since: Nanos, now: Nanos): boo
   return now - first.to > limit + 2 * (first.to - first.from);
 };
 
-const leaseOf = ({ uses }: LockKind): Pick<LockTraits, 'ownTtl'> => {
+const leaseOf = ({ uses }: KeyFamily): Pick<LockTraits, 'ownTtl'> => {
   const leases = uses.flatMap(({ lease }) => lease ?? []);
   if (leases.length === 0) return { ownTtl: null };
   const ownTtl = Math.max(1, Math.round(Math.max(...leases) / LEASE_STEP)) * LEASE_STEP;
   return ownTtl === PREFLIGHT_TTL ? {} : { ownTtl };
 };
 
-const logOf = (kind: LockKind, log: SeenLog | undefined): ServiceLog | undefined => {
+const logOf = (kind: KeyFamily, log: SeenLog | undefined): ServiceLog | undefined => {
   const naming = log?.hasTimes && log.flaw === undefined && log.holds.length > 0 ? namingOf(log, kind) : undefined;
   if (!log || !naming) return undefined;
   const outlastsRelease = log.usualHold > usualHoldOf(kind.uses) + LOG_DELAY;
@@ -86,14 +88,14 @@ const logOf = (kind: LockKind, log: SeenLog | undefined): ServiceLog | undefined
 };
 
 /** Why the lock that was found cannot show the holds of this service. It follows the service's name. */
-export const whyNoWitness = ({ pattern, uses }: LockKind, { service }: LockTraits): string | undefined => {
+export const whyNoWitness = ({ pattern, uses }: KeyFamily, { service }: LockTraits): string | undefined => {
   if (uses.some(({ mayBeShared }) => mayBeShared))
     return `keeps ${pattern} as a semaphore or a read-write lock does, and requests do not show how many may hold it`;
   const showsEnd = service?.log !== undefined || (service?.locks?.releases.length ?? 0) > 0;
   return showsEnd ? undefined : `takes ${pattern}, and its requests do not show when it releases such a key`;
 };
 
-export const serviceOnRedis = (kind: LockKind, { log: seenLog, loadedAt }: Sighting): LockTraits => {
+export const serviceOnRedis = (kind: KeyFamily, { log: seenLog, loadedAt }: Sighting): LockTraits => {
   const { pattern, uses } = kind;
   const log = logOf(kind, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
@@ -132,13 +134,13 @@ const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): stri
   return `Its requests are the witness${why === undefined ? '' : `, and not its log: ${why}`}.`;
 };
 
-export const locksInWords = (name: string, { pattern, uses }: LockKind, traits: LockTraits, sighting: Sighting): string[] => {
+export const locksInWords = (name: string, { pattern, uses }: KeyFamily, traits: LockTraits, sighting: Sighting): string[] => {
   const { ownTtl = PREFLIGHT_TTL, renews, jobDuration = 0, service, isQueue } = traits;
   const shape = uses[0]?.acquire.shape.replace(/^script .*/, 'a script');
   const lease = ownTtl === null ? 'no lease' : `lease ${duration(ownTtl)}, ${renews ? 'renewed' : 'no renewal seen'}`;
   const longest = Math.max(...uses.map(({ from, to }) => millis(to - from)));
   const held = `held for ${duration(jobDuration)}${longest > 1.5 * jobDuration ? ` (at most ${duration(longest)})` : ''}`;
-  const others = kindsOf(sighting.uses.filter((use) => looksLikeLock(use) && !uses.includes(use))).map((other) => other.pattern);
+  const others = keyFamiliesOf(sighting.uses.filter((use) => looksLikeLock(use) && !uses.includes(use))).map((other) => other.pattern);
   return [
     `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each copy. ${witnessInWords(traits, sighting.log)}`,
     ...(others.length > 0 ? [`It also locks ${list(others)}. To test that instead, add --key '${others[0]}'.`] : []),

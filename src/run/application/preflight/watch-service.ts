@@ -11,7 +11,7 @@ import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { FIRST_COPY, type PreflightBed } from '../../preflight/preflight-bed.ts';
-import { type KeyUse, keyUsesIn, kindsOf, type LockKind, looksLikeLock } from './request-holds.ts';
+import { type KeyFamily, type KeyUse, keyFamiliesOf, keyUsesIn, looksLikeLock } from './request-holds.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
 import { noHoldSeen, type Observation, unreadableWorkLog, whichCall } from './service-refusals.ts';
 import { chooseKind, hasSeenEnough } from './service-traits.ts';
@@ -52,7 +52,7 @@ export interface Sighting {
   /** The first hold that the work address or the events file has shown. */
   readonly first: EventOf<'enter'> | undefined;
   readonly uses: readonly KeyUse[];
-  readonly kind: LockKind | undefined;
+  readonly kind: KeyFamily | undefined;
   readonly log: SeenLog | undefined;
   /** Its log shows a holder that stays. */
   readonly isLeader: boolean;
@@ -101,7 +101,7 @@ const observationOf = (context: ServiceContext, { uses, log }: Sighting, output:
     namesWork: namesWork(context),
     variable: on === 'other' ? undefined : clientsOf(on)?.variable,
     hasRequests: bed.usedServers.size > 0,
-    kinds: kindsOf(uses.filter(looksLikeLock)),
+    kinds: keyFamiliesOf(uses.filter(looksLikeLock)),
     lines: output.lines.map(({ text }) => text),
     log,
     calls: [...bed.work.seen.values()],

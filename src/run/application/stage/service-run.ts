@@ -12,7 +12,7 @@ import { openWitness } from '../witness/witnesses.ts';
 import type { WorkAddresses } from '../work-address/work-addresses.ts';
 import { applicationStage } from './application-stage.ts';
 import type { ServiceRun } from './stage.ts';
-import { Steering } from './steering.ts';
+import { ServiceGates } from './steering.ts';
 
 interface ServiceRunOptions {
   readonly story: Story;
@@ -42,7 +42,7 @@ export const openServiceRun = async (
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
   const steering =
     steeringOf(customLock.traits) === 'gates'
-      ? new Steering({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
+      ? new ServiceGates({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
       : undefined;
   const close = (): void => {
     steering?.[Symbol.dispose]();

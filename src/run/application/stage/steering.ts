@@ -29,7 +29,7 @@ const SESSION_SHARE = 0.3;
 /** A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot prove a shorter overlap. */
 const BESIDE_RIVAL: Millis = 120;
 
-export interface SteeringOptions {
+export interface ServiceGatesOptions {
   readonly service: ServiceTraits;
   readonly usualHold: Millis;
   /** The story holds grants back until a rival has their key. */
@@ -41,8 +41,8 @@ export interface SteeringOptions {
   readonly signal: AbortSignal;
 }
 
-export class Steering implements Disposable {
-  readonly #options: SteeringOptions;
+export class ServiceGates implements Disposable {
+  readonly #options: ServiceGatesOptions;
   readonly #unread: HistoryEvent[] = [];
   /** The history as the nemesis sees it. */
   readonly watch: Watch;
@@ -60,7 +60,7 @@ export class Steering implements Disposable {
   /** The keys that a server has created, by their requests, until the reply is delivered. */
   readonly #withheld = new Map<number, EventOf<'change'>>();
 
-  constructor(options: SteeringOptions) {
+  constructor(options: ServiceGatesOptions) {
     this.#options = options;
     this.watch = new Watch(() => this.#unread.splice(0), options.begin);
     this.key = options.service.busiestKey ?? '';

@@ -11,7 +11,7 @@ import { isLockKey, type ServiceLocks, type ServiceLog, serviceOutputOf } from '
 import { type Clock, type Nanos, nanos } from '../../../model/time.ts';
 import { isRelease } from './request-witness.ts';
 import type { ServiceHolds } from './service-holds.ts';
-import { isEnd, type LockMessage, type MessageReader, messageReader, UNNAMED_LOCK } from './service-log.ts';
+import { isEnd, type LockMessage, type LogLineReader, messageReader, UNNAMED_LOCK } from './service-log.ts';
 
 export interface LogWitnessOptions {
   readonly copies: readonly string[];
@@ -26,7 +26,7 @@ export interface LogWitnessOptions {
 
 export class LogWitness implements Disposable {
   readonly #options: LogWitnessOptions;
-  readonly #outputs: readonly { readonly copy: string; readonly tail: Tail; readonly read: MessageReader }[];
+  readonly #outputs: readonly { readonly copy: string; readonly tail: Tail; readonly read: LogLineReader }[];
   /** The log says when the work ends, whenever the release is. Then work that outlasts its release shows. */
   readonly #logsEndOfWork: boolean;
   /** When each copy sent its last request. */

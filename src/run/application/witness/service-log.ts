@@ -23,7 +23,7 @@ export interface LockMessage {
 export const isEnd = (type: LockMessage['type']): boolean => type === 'releasing' || type === 'released' || type === 'finished';
 
 /** `wall`: when the line was read. */
-export type MessageReader = (line: string, wall: Millis) => LockMessage | undefined;
+export type LogLineReader = (line: string, wall: Millis) => LockMessage | undefined;
 
 /** For a log that does not name its lock. */
 export const UNNAMED_LOCK = 'lock';
@@ -66,7 +66,7 @@ const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
 };
 
 /** Each copy needs its own reader. */
-export const messageReader = ({ wording, roles: [roles], precision, epoch }: LogReading): MessageReader => {
+export const messageReader = ({ wording, roles: [roles], precision, epoch }: LogReading): LogLineReader => {
   const times = new LogTimes();
   const hasTimes = epoch !== undefined && epoch !== 'unknown' && precision <= COARSEST_TIME;
   let event: ReturnType<typeof eventIn>;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { CAUSES, causeOf, findingOf, type HuntCause } from '../cause.ts';
+import { CAUSES, firstFindingOf, type HuntCause, huntCauseOf } from '../cause.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 import { hitsServers } from './trial-story.ts';
 
@@ -28,8 +28,8 @@ export interface BatchOutcome {
 
 /** Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can explain. */
 export const causesIn = (result: RunResult, trials: readonly PlannedTrial[], isStuck: boolean): HuntCause[] => {
-  const breaches = CAUSES.filter((cause) => cause.breach && findingOf(cause, result));
-  const other = causeOf(result, 'own');
+  const breaches = CAUSES.filter((cause) => cause.breach && firstFindingOf(cause, result));
+  const other = huntCauseOf(result, 'own');
   if (breaches.length > 0 || !other || trials.some(hitsServers)) return breaches;
   return (other.dependsOnTime ? other.isStandstill && isStuck : true) ? [other] : [];
 };
@@ -49,7 +49,7 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
   });
   const reached = trials.filter(({ name }) => firstLines.has(name));
   const suspicions = causesIn(result, trials, [...ends.values()].includes('stuck')).map((cause) => {
-    const lastLine = Math.max(0, ...(findingOf(cause, result)?.lines ?? []));
+    const lastLine = Math.max(0, ...(firstFindingOf(cause, result)?.lines ?? []));
     return { cause, trials: reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= lastLine) };
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] => reached.filter(({ name }) => ends.get(name) === what);

@@ -10,7 +10,7 @@ import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type Clock, type Millis, millis, nanos } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { CAUSES, findingOf, type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
+import { CAUSES, firstFindingOf, type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import { Repeats } from '../repeats.ts';
@@ -178,7 +178,7 @@ export class Sweep {
       // Each check reads the whole history.
       nextCheck = 2 * elapsed;
       const judged = await checkHistory(history);
-      return !CAUSES.some((cause) => cause.breach && findingOf(cause, judged) && this.#isNew(cause));
+      return !CAUSES.some((cause) => cause.breach && firstFindingOf(cause, judged) && this.#isNew(cause));
     };
   }
 

@@ -8,7 +8,7 @@ import { heldFor, type SprungTrap } from '../../faults/at-request.ts';
 /** Requests to independent servers that are sent together arrive within this time. */
 const TOGETHER: Millis = 30;
 
-export class Traps implements AsyncDisposable {
+export class TrialTraps implements AsyncDisposable {
   readonly scope: TrapSpec['scope'];
   /** Resolves when the first has sprung, and the others have had their moment. */
   readonly sprung: Promise<readonly SprungTrap[]>;
@@ -35,7 +35,7 @@ export class Traps implements AsyncDisposable {
     contender: string,
     { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial,
     topics: TrapSpec['topics'],
-  ): Promise<Traps> {
+  ): Promise<TrialTraps> {
     const isOfTap = typeof fault === 'string';
     const scope = isOfTap && lasts !== 'moment' ? 'contender' : 'connection';
     const spec = {
@@ -47,7 +47,7 @@ export class Traps implements AsyncDisposable {
       scope,
     } as const satisfies TrapSpec;
     const specs = nodes?.map((node) => ({ ...spec, nodes: [node] })) ?? [spec];
-    return new Traps(await Promise.all(specs.map((one) => tap.setTrap(one))), scope);
+    return new TrialTraps(await Promise.all(specs.map((one) => tap.setTrap(one))), scope);
   }
 
   /** Lets through what the traps hold back. */

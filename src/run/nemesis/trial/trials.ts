@@ -18,7 +18,7 @@ import { applicationMoves } from './application-moves.ts';
 import { Cast } from './cast.ts';
 import { directedMoves, MOMENT, type Moves, selfDrivenMoves, type TrialStage } from './moves.ts';
 import { probe } from './probes.ts';
-import { Traps } from './traps.ts';
+import { TrialTraps } from './traps.ts';
 
 export interface TrialsOptions {
   readonly begin: Begin;
@@ -148,18 +148,18 @@ export class Trials implements TrialRunner {
     return 'done';
   }
 
-  #setTraps(trial: Trial): Promise<Traps> {
+  #setTraps(trial: Trial): Promise<TrialTraps> {
     const { tap, begin } = this.#options;
-    return Traps.set(tap, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
+    return TrialTraps.set(tap, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
   }
 
   /** Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its last request. */
   #hasReturned({ phase }: Trial): Promise<boolean> {
-    const over = phase === 'releasing' || phase === 'holding' ? (['idle'] as const) : (['idle', 'inside'] as const);
-    return this.#cast.until(() => this.#cast.is(this.#moves.victim(), ...over), SENT / 2);
+    const endStates = phase === 'releasing' || phase === 'holding' ? (['idle'] as const) : (['idle', 'inside'] as const);
+    return this.#cast.until(() => this.#cast.is(this.#moves.victim(), ...endStates), SENT / 2);
   }
 
-  async #tryNext(step: string, trial: Trial, fault: RequestFault, traps: Traps): Promise<void> {
+  async #tryNext(step: string, trial: Trial, fault: RequestFault, traps: TrialTraps): Promise<void> {
     const { workload, heal } = this.#options;
     const sprung = await Promise.race([traps.sprung, this.#cast.until(() => false, Math.max(workload.ttl / 2, MOMENT)).then(() => [])]);
     if (fits(fault, sprung) && (await this.#inject(step, trial, fault, sprung, traps))) {
@@ -169,7 +169,13 @@ export class Trials implements TrialRunner {
     await traps.lift();
   }
 
-  #inject(step: string, { nodes }: Trial, fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[], traps?: Traps): Promise<boolean> {
+  #inject(
+    step: string,
+    { nodes }: Trial,
+    fault: RequestFault | FaultSpec,
+    sprung: readonly SprungTrap[],
+    traps?: TrialTraps,
+  ): Promise<boolean> {
     const { begin, inject } = this.#options;
     const victim = this.#moves.victim();
     if (typeof fault !== 'string') return inject(step, checkFault(fault['contender'] === VICTIM ? { ...fault, contender: victim } : fault));

@@ -3,7 +3,7 @@
 import { plural } from '../../../model/phrases.ts';
 import { faultsOf } from '../../../model/scenario.ts';
 import { checkFault } from '../../faults/catalogue.ts';
-import { namesIn, needsMinority } from '../../faults/target.ts';
+import { needsMinority, nodeNamesIn } from '../../faults/target.ts';
 import { forServerCount } from '../for-server-count.ts';
 import { nodesNamedIn } from '../story-steps.ts';
 import type { Rule } from './rule.ts';
@@ -32,7 +32,7 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
   if (independent !== servers) return { why: `needs ${plural(independent, 'server')}, and ${available}` };
   const nodes = nodesNamedIn(forServerCount(story, servers));
   const names = Array.from({ length: servers }, (_, index) => `redis-${index + 1}`);
-  const missing = nodes.flatMap(namesIn).find((name) => !names.includes(name));
+  const missing = nodes.flatMap(nodeNamesIn).find((name) => !names.includes(name));
   if (missing !== undefined) return { why: `needs ${missing}, and ${available}` };
   if (servers < 3 && nodes.some(needsMinority)) return { why: `needs a minority, and ${count} cannot have one` };
   return undefined;

@@ -10,8 +10,8 @@ import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.
 import { FAULTS } from '../../faults/catalogue.ts';
 import { type FileMistake, findMistakes } from './mistakes.ts';
 import { below, entriesOf, storiesIn } from './raw-scenario.ts';
-import { defaultStepName, strayNames, vainPromotions } from './references.ts';
-import { type ParsedScenario, type ParsedStory, placeOf, scenarioSchema } from './schema.ts';
+import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';
+import { keyLocationOf, type ParsedScenario, type ParsedStory, scenarioSchema } from './schema.ts';
 
 /** Each fault with its own parameters. */
 export const faultSchema = z.discriminatedUnion(
@@ -29,7 +29,7 @@ const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>):
     ),
     ...drawn.map(([index, fault]) => [['random', 'faults', index], fault] as const),
   ];
-  return faults.flatMap(([path, fault]) => (isRecord(fault) ? below(path, findMistakes(faultSchema, fault, placeOf)) : []));
+  return faults.flatMap(([path, fault]) => (isRecord(fault) ? below(path, findMistakes(faultSchema, fault, keyLocationOf)) : []));
 };
 
 const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>): FileMistake[] =>
@@ -45,12 +45,12 @@ const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>)
 
 const mistakesOfStory = (topology: TopologyKind, story: unknown): FileMistake[] =>
   isRecord(story)
-    ? [...mistakesOfFaults(story), ...strayNames(story), ...vainPromotions(topology, story), ...mistakesOfThresholds(story)]
+    ? [...mistakesOfFaults(story), ...unknownReferences(story), ...impossiblePromotions(topology, story), ...mistakesOfThresholds(story)]
     : [];
 
 /** All mistakes of a scenario, except in names of locks and servers, which depend on the command. */
 export const mistakesIn = (value: unknown): FileMistake[] => [
-  ...findMistakes(scenarioSchema, value, placeOf),
+  ...findMistakes(scenarioSchema, value, keyLocationOf),
   ...storiesIn(value).flatMap(([topology, story]) => below(['stories', topology], mistakesOfStory(topology, story))),
 ];
 

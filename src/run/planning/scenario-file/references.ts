@@ -43,7 +43,7 @@ const noStep = (name: string, known: readonly string[]): string => {
 /** The default name of a step. */
 export const defaultStepName = (index: number): string => `step-${index + 1}`;
 
-const strayStepNames = ({ steps, random, coverage }: Readonly<Record<string, unknown>>): FileMistake[] => {
+const unknownStepNames = ({ steps, random, coverage }: Readonly<Record<string, unknown>>): FileMistake[] => {
   const earlier: string[] = [];
   const times = isRecord(random) && typeof random.times === 'number' ? random.times : 0;
   const faults = Array.from({ length: Math.min(times, 1_000) }, (_, index) => `random-${index + 1}`);
@@ -68,11 +68,11 @@ const strayStepNames = ({ steps, random, coverage }: Readonly<Record<string, unk
 };
 
 /** Names in a story that refer to nothing. */
-export const strayNames = (story: unknown): FileMistake[] =>
-  isRecord(story) ? [...unknownContenders(story), ...strayStepNames(story)] : [];
+export const unknownReferences = (story: unknown): FileMistake[] =>
+  isRecord(story) ? [...unknownContenders(story), ...unknownStepNames(story)] : [];
 
 /** Steps that wait for another primary where no server can become one. */
-export const vainPromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
+export const impossiblePromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
   if (can(topology, 'succession') || !isRecord(story)) return [];
   const waiting = entriesOf(story.steps).filter(([, step]) => isRecord(step) && step.await !== undefined);
   return waiting.map(([index]) => ({ path: ['steps', index, 'await'], message: 'no other server can become the primary here' }));

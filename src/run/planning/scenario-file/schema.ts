@@ -297,4 +297,4 @@ const KEY_LOCATIONS: readonly (readonly [where: string, keys: readonly string[]]
 ];
 
 /** Where in a scenario such a key is known, in words. */
-export const placeOf = (key: string): string | undefined => KEY_LOCATIONS.find(([, keys]) => keys.includes(key))?.[0];
+export const keyLocationOf = (key: string): string | undefined => KEY_LOCATIONS.find(([, keys]) => keys.includes(key))?.[0];

@@ -4,7 +4,7 @@ import { isRecord } from '../../../model/is-record.ts';
 import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../../model/topology.ts';
 import type { ComposeFile } from '../../../servers/runtime/compose/file.ts';
 import { servicesFor } from '../../../servers/runtime/compose/plan-cluster.ts';
-import { isAvailable, namesIn, nodeWordsFor } from '../../faults/target.ts';
+import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../faults/target.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
 import { type FileMistake, quote } from './mistakes.ts';
@@ -60,7 +60,7 @@ export const wrongServers = (topology: TopologyKind, story: unknown, compose: Co
     if (TURN_WORDS.includes(name)) return 'That word needs `inTurn: true`';
     return /\d$/.test(name) ? undefined : didYouMean(name, nodeWordsFor(nodes));
   };
-  const named = selected.filter(([, text]) => namesIn(text).length > 0);
+  const named = selected.filter(([, text]) => nodeNamesIn(text).length > 0);
   const unmatched = selected.filter(([, word]) => !isAvailable(word, nodes));
   const sentinels = nodes.filter(({ role }) => role === 'sentinel').map(({ name }) => name);
   return [

@@ -4,18 +4,18 @@ import { type HttpMessage, jsonIn } from '../../links/tap/http-messages.ts';
 import { millisOf } from './duration.ts';
 
 /** What a request may do to the holder of a key. */
-export type Write =
+export type ConsulWrite =
   | { readonly kind: 'acquire' | 'release'; readonly key: string; readonly session: string }
   | { readonly kind: 'delete'; readonly key: string; readonly isPrefix: boolean }
   | { readonly kind: 'destroy'; readonly session: string };
 
-export interface Call {
+export interface ConsulCall {
   /** The method and the endpoint, such as `PUT kv`. */
   readonly name: string;
   readonly text: string;
   readonly shape: string;
   readonly keys: readonly string[];
-  readonly writes: readonly Write[];
+  readonly writes: readonly ConsulWrite[];
   readonly blocks?: boolean;
   /** The session that it renews, destroys or asks about. */
   readonly session?: string;
@@ -32,22 +32,22 @@ const textOf = (object: unknown, name: string): string => String(fieldOf(object,
 /** The beginning of a session's id tells it from the others. */
 export const shortId = (session: string): string => session.slice(0, 8);
 
-const onKey = (method: string, key: string, query: URLSearchParams): Call => {
+const onKey = (method: string, key: string, query: URLSearchParams): ConsulCall => {
   const used = PARAMETERS.filter((parameter) => query.has(parameter) && (parameter !== 'index' || query.get(parameter) !== '0'));
   const locking = (['acquire', 'release'] as const).filter((kind) => method === 'PUT' && query.has(kind));
-  const writes: Write[] = locking.map((kind) => ({ kind, key, session: query.get(kind) ?? '' }));
+  const writes: ConsulWrite[] = locking.map((kind) => ({ kind, key, session: query.get(kind) ?? '' }));
   if (method === 'DELETE') writes.push({ kind: 'delete', key, isPrefix: query.has('recurse') });
   const shown = used.map((parameter) => [parameter, shortId(query.get(parameter) ?? '')].filter(Boolean).join('=')).join('&');
   const text = `${method} kv/${key}${shown && `?${shown}`}`;
   return { name: `${method} kv`, text, shape: [method, 'kv', ...used].join(' '), keys: [key], writes, blocks: used.includes('index') };
 };
 
-const transaction = (body: unknown): Call => {
+const transaction = (body: unknown): ConsulCall => {
   const operations = (Array.isArray(body) ? body : []).map((operation) => {
     const [pair, session] = [fieldOf(operation, 'kv'), fieldOf(operation, 'session')];
     return { verb: textOf(pair ?? session, 'verb'), key: pair ? textOf(pair, 'key') : undefined, pair, session };
   });
-  const writes = operations.flatMap(({ verb, key, pair, session }): Write[] => {
+  const writes = operations.flatMap(({ verb, key, pair, session }): ConsulWrite[] => {
     if (key === undefined) return verb === 'delete' ? [{ kind: 'destroy', session: textOf(fieldOf(session, 'session'), 'id') }] : [];
     if (verb.startsWith('delete')) return [{ kind: 'delete', key, isPrefix: verb === 'delete-tree' }];
     return ['lock', 'unlock'].includes(verb)
@@ -59,7 +59,7 @@ const transaction = (body: unknown): Call => {
   return { name: 'PUT txn', text: `${shape} ${keys[0] ?? ''}`.trim(), shape, keys, writes };
 };
 
-const onSession = (method: string, [action = '', session = '']: readonly string[], body: string): Call => {
+const onSession = (method: string, [action = '', session = '']: readonly string[], body: string): ConsulCall => {
   const name = `${method} session/${action}`;
   const call = { name, text: name, shape: name, keys: [], writes: [] };
   if (action === 'create') return { ...call, ttl: millisOf(textOf(jsonIn(body), 'ttl')) || Number.POSITIVE_INFINITY };
@@ -68,7 +68,7 @@ const onSession = (method: string, [action = '', session = '']: readonly string[
 };
 
 /** @throws URIError if the path is malformed */
-export const callOf = ({ start: [method, target], body }: HttpMessage): Call => {
+export const consulCallOf = ({ start: [method, target], body }: HttpMessage): ConsulCall => {
   const [, path = '', query] = /^([^?]*)\??(.*)$/.exec(target) ?? [];
   const [, , endpoint = '', ...rest] = decodeURIComponent(path).split('/');
   if (endpoint === 'kv') return onKey(method, rest.join('/'), new URLSearchParams(query));

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { abortedAfter } from '../../../model/deadline.ts';
 import { sendRequest } from '../../../model/http.ts';
 import type { Millis } from '../../../model/time.ts';
-import type { Finding } from '../../links/tap/attribution.ts';
+import type { Attributed } from '../../links/tap/attribution.ts';
 import { keepAttached } from '../../links/tap/keep-attached.ts';
 import { lockPlaceOf } from '../../links/tap/lock-place.ts';
 import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
@@ -136,7 +136,7 @@ export class ConsulWatch implements KeyWatch {
     });
   }
 
-  #write({ Key, Session }: Holder, what: 'created' | 'deleted' | 'expired', author: Finding<never>['author']): void {
+  #write({ Key, Session }: Holder, what: 'created' | 'deleted' | 'expired', author: Attributed<never>['author']): void {
     const place = lockPlaceOf(this.#context.keys, Key, false);
     if (place)
       this.#context.write({ type: 'change', ...place, what, ...author, ...(what === 'created' && { value: Session }), ephemeral: true });

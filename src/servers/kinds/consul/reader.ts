@@ -4,17 +4,17 @@ import { type HttpMessage, HttpMessages, jsonIn } from '../../links/tap/http-mes
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
 import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
 import type { Reply, Request } from '../../links/tap/protocol.ts';
-import { type Call, callOf, shortId } from './calls.ts';
+import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import type { ConsulWrites } from './writes.ts';
 
-const topicOf = (call: Call, keys: LockKeys): Topic => {
+const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
   if (call.name === 'PUT session/renew') return 'heartbeat';
   const isAboutSession = call.session !== undefined || call.ttl !== undefined;
   return isAboutSession || call.keys.some((key) => keys.concerns(key)) ? 'lock' : 'other';
 };
 
 /** What a reply with status 200 says about the lock. */
-const resultOf = ({ name, ttl }: Call, body: string): string => {
+const resultOf = ({ name, ttl }: ConsulCall, body: string): string => {
   const json = jsonIn(body);
   if (typeof json === 'boolean') return String(json);
   if (ttl !== undefined) return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
@@ -29,7 +29,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
     requestsIn: (chunk, newRequest) =>
       described(messages.client.read(chunk), (message): Request | undefined => {
         if (message.continues) return undefined;
-        const [call, sent] = [callOf(message), newRequest()];
+        const [call, sent] = [consulCallOf(message), newRequest()];
         const [topic, settle] = [topicOf(call, keys), writes.follow(call, sent)];
         unanswered.push(({ start: [, status], body }) => {
           settle(Number(status), body);

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { now } from '../../links/tap/attribution.ts';
 import { captured, replay } from '../../links/tap/replay.fixture.ts';
-import { callOf } from './calls.ts';
+import { consulCallOf } from './calls.ts';
 import { consulTap } from './tap.ts';
 import { ConsulWrites } from './writes.ts';
 
@@ -38,7 +38,10 @@ it.each([
 ])('a free key hides a hold only if one may have begun and ended: %o', ({ acquired, isReleased, isMissed }) => {
   const writes = new ConsulWrites();
   const put = (path: string, reply: string): void =>
-    writes.follow(callOf({ start: ['PUT', `/v1/${path}`], body: '', continues: false }), { by: 'c1', id: 1, passedAt: now() })(200, reply);
+    writes.follow(consulCallOf({ start: ['PUT', `/v1/${path}`], body: '', continues: false }), { by: 'c1', id: 1, passedAt: now() })(
+      200,
+      reply,
+    );
   put('session/create', '{"ID":"a"}');
   put('kv/orders?acquire=a', acquired);
   if (isReleased) put('session/destroy/a', 'true');

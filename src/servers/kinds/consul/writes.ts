@@ -2,7 +2,7 @@
 import type { Millis } from '../../../model/time.ts';
 import { Attribution, type Involvement, now, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
 import { jsonIn } from '../../links/tap/http-messages.ts';
-import type { Call, Write } from './calls.ts';
+import type { ConsulCall, ConsulWrite } from './calls.ts';
 
 /** A session holds a key. */
 export interface Holding {
@@ -24,29 +24,30 @@ const MOST_UNSEEN = 10_000;
 
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
-const ends = (write: Write, { key, session }: Holding): boolean => {
+const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
   if (write.kind === 'delete') return write.isPrefix ? key.startsWith(write.key) : key === write.key;
   return write.session === session && (write.kind === 'destroy' || (write.kind === 'release' && write.key === key));
 };
 
 export class ConsulSuspect implements Suspect<HolderChange> {
   readonly request: SentRequest;
-  readonly writes: readonly Write[];
+  readonly writes: readonly ConsulWrite[];
   position: bigint | undefined;
 
-  constructor(writes: readonly Write[], request: SentRequest) {
+  constructor(writes: readonly ConsulWrite[], request: SentRequest) {
     this.writes = writes;
     this.request = request;
   }
 
   /** The write with which it may have ended that holding. */
-  endOf(holding: Holding): Write | undefined {
+  endOf(holding: Holding): ConsulWrite | undefined {
     const isEarlier = this.position !== undefined && this.position < holding.since;
     return isEarlier || this.request.passedAt === undefined ? undefined : this.writes.find((write) => ends(write, holding));
   }
 
   involvement(change: HolderChange): Involvement {
-    const begins = (write: Write): boolean => write.kind === 'acquire' && write.key === change.key && write.session === change.session;
+    const begins = (write: ConsulWrite): boolean =>
+      write.kind === 'acquire' && write.key === change.key && write.session === change.session;
     const write = change.isRemoval ? this.endOf(change) : this.writes.find(begins);
     if (!write) return 'did-not';
     // Consul also confirms the deletion of a key, or the end of a session, that is gone already.
@@ -86,7 +87,7 @@ export class ConsulWrites {
   }
 
   /** @returns the function to call with the request's reply */
-  follow(call: Call, request: SentRequest): (status: number, body: string) => void {
+  follow(call: ConsulCall, request: SentRequest): (status: number, body: string) => void {
     const suspect = new ConsulSuspect(call.writes, request);
     if (call.writes.length > 0) this.attribution.add(suspect);
     for (const write of call.writes) if (write.kind === 'acquire') this.#unseen.set(suspect, write);
@@ -103,7 +104,7 @@ export class ConsulWrites {
     };
   }
 
-  #noteSession(call: Call, { passedAt }: SentRequest, body: string): void {
+  #noteSession(call: ConsulCall, { passedAt }: SentRequest, body: string): void {
     const id = call.ttl === undefined ? call.session : (jsonIn(body) as { readonly ID?: string } | undefined)?.ID;
     const ttl = call.name === 'PUT session/renew' ? this.#sessions.get(id ?? '')?.ttl : call.ttl;
     if (id === undefined || ttl === undefined || passedAt === undefined) return;

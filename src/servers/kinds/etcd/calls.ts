@@ -7,25 +7,25 @@ export interface KeyRange {
   readonly end: string;
 }
 
-export const covers = ({ key, end }: KeyRange, other: string): boolean =>
+export const isInRange = ({ key, end }: KeyRange, other: string): boolean =>
   end === '' ? other === key : other >= key && (end === '\0' || other < end);
 
 /** `isDoneBy` says whether a successful reply confirms the write. It is absent if no reply can. */
-export type Write = KeyRange & { readonly isDoneBy?: (reply: Fields) => boolean } & (
+export type EtcdWrite = KeyRange & { readonly isDoneBy?: (reply: Fields) => boolean } & (
     | { readonly kind: 'put'; readonly lease?: bigint }
     | { readonly kind: 'delete' }
     /** The server queues a key for a lease, and deletes it again if the call fails or is cancelled. */
     | { readonly kind: 'enqueue'; readonly lease: bigint }
   );
 
-export interface Call {
+export interface EtcdCall {
   readonly name: string;
   /** The words after its name. */
   readonly detail: string;
   /** What distinguishes it from other calls of that name, whatever its keys. */
   readonly variant?: string;
   readonly ranges?: readonly KeyRange[];
-  readonly writes?: readonly Write[];
+  readonly writes?: readonly EtcdWrite[];
   /** The lease that it grants, renews, revokes or asks about. 0 lets the server choose. */
   readonly lease?: bigint;
   readonly listens?: true;
@@ -40,7 +40,7 @@ const rangeIn = (fields: Fields): KeyRange => ({ key: fields.text('key', 1), end
 const rangeText = ({ key, end }: KeyRange): string => (end === '' ? key : `${key}…`);
 const ttlIn = (reply: Fields): string => `TTL ${reply.integer('TTL', 3)}`;
 
-const range = (request: Fields): Call => ({
+const range = (request: Fields): EtcdCall => ({
   name: 'Range',
   detail: rangeText(rangeIn(request)),
   ranges: [rangeIn(request)],
@@ -48,13 +48,13 @@ const range = (request: Fields): Call => ({
   replyText: (reply) => counted(request.integer('count_only', 9) ? reply.integer('count', 4) : reply.messages('kvs', 2).length, 'key'),
 });
 
-const put = (request: Fields): Call => {
+const put = (request: Fields): EtcdCall => {
   const [key, lease] = [single(request.text('key', 1)), request.integer('lease', 3)];
   const write = { kind: 'put', ...key, ...(!request.integer('ignore_lease', 6) && { lease }), isDoneBy: () => true } as const;
   return { name: 'Put', detail: key.key, ranges: [key], writes: [write], replyText: ok };
 };
 
-const deleteRange = (request: Fields): Call => ({
+const deleteRange = (request: Fields): EtcdCall => ({
   name: 'DeleteRange',
   detail: rangeText(rangeIn(request)),
   ranges: [rangeIn(request)],
@@ -65,10 +65,10 @@ const deleteRange = (request: Fields): Call => ({
 const hasSucceeded = (reply: Fields): boolean => reply.integer('succeeded', 2) !== 0n;
 
 /** The operations of one branch of a transaction. Their writes and their replies are read from the transaction's reply. */
-const branchOf = (operations: readonly Fields[], isSuccess: boolean): Call[] =>
+const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[] =>
   operations.flatMap((operation, index) =>
     Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(([name, read], position) =>
-      operation.messages(`request_${name}`, position + 1).map((request): Call => {
+      operation.messages(`request_${name}`, position + 1).map((request): EtcdCall => {
         const call = read(request);
         const own = (reply: Fields): readonly Fields[] =>
           hasSucceeded(reply) === isSuccess
@@ -83,7 +83,7 @@ const branchOf = (operations: readonly Fields[], isSuccess: boolean): Call[] =>
     ),
   );
 
-const txn = (request: Fields): Call => {
+const txn = (request: Fields): EtcdCall => {
   const compared = request.messages('compare', 1).map((compare) => ({ key: compare.text('key', 3), end: compare.text('range_end', 64) }));
   const [success, failure] = [branchOf(request.messages('success', 2), true), branchOf(request.messages('failure', 3), false)];
   const all = [...success, ...failure];
@@ -100,10 +100,10 @@ const txn = (request: Fields): Call => {
 };
 
 const onLease =
-  (name: string, replyText: Call['replyText']) =>
-  (request: Fields): Call => ({ name, detail: inHex(request.integer('ID', 1)), lease: request.integer('ID', 1), replyText });
+  (name: string, replyText: EtcdCall['replyText']) =>
+  (request: Fields): EtcdCall => ({ name, detail: inHex(request.integer('ID', 1)), lease: request.integer('ID', 1), replyText });
 
-const grant = (request: Fields): Call => ({
+const grant = (request: Fields): EtcdCall => ({
   name: 'LeaseGrant',
   detail: `${request.integer('TTL', 1)} s`,
   lease: request.integer('ID', 2),
@@ -118,7 +118,7 @@ const watchReply = (reply: Fields): string => {
   return reply.integer('created', 3) ? 'watching' : 'progress';
 };
 
-const watch = (request: Fields): Call => {
+const watch = (request: Fields): EtcdCall => {
   const [watched] = request.messages('create_request', 1).map(rangeIn);
   if (watched) return { name: 'Watch', detail: rangeText(watched), ranges: [watched], listens: true, replyText: watchReply };
   return { name: request.messages('cancel_request', 2).length > 0 ? 'WatchCancel' : 'WatchProgress', detail: '', replyText: watchReply };
@@ -127,14 +127,14 @@ const watch = (request: Fields): Call => {
 /** The server answers when the key is first in its queue. */
 const enqueue =
   (name: string) =>
-  (request: Fields): Call => {
+  (request: Fields): EtcdCall => {
     const [queue, lease] = [request.text('name', 1), request.integer('lease', 2)];
     // Without a lease, the server grants one.
     const place = lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : single(`${queue}/${inHex(lease)}`);
     return { name, detail: queue, ranges: [place], writes: [{ kind: 'enqueue', ...place, lease }], listens: true, replyText: ok };
   };
 
-const onKey = (name: string, kind: 'put' | 'delete', key: string): Call => ({
+const onKey = (name: string, kind: 'put' | 'delete', key: string): EtcdCall => ({
   name,
   detail: key,
   ranges: [single(key)],
@@ -143,14 +143,14 @@ const onKey = (name: string, kind: 'put' | 'delete', key: string): Call => ({
 });
 const leaderKeyIn = (request: Fields): string => request.messages('leader', 1)[0]?.text('key', 2) ?? '';
 
-const onElection = (name: string, request: Fields): Call => ({
+const onElection = (name: string, request: Fields): EtcdCall => ({
   name,
   detail: request.text('name', 1),
   ranges: [single(request.text('name', 1))],
   replyText: ok,
 });
 
-const CALLS = new Map<string, (request: Fields) => Call>(
+const CALLS = new Map<string, (request: Fields) => EtcdCall>(
   Object.entries({
     range,
     put,
@@ -167,7 +167,7 @@ const CALLS = new Map<string, (request: Fields) => Call>(
     proclaim: (request: Fields) => onKey('Proclaim', 'put', leaderKeyIn(request)),
     resign: (request: Fields) => onKey('Resign', 'delete', leaderKeyIn(request)),
     leader: (request: Fields) => onElection('Leader', request),
-    observe: (request: Fields): Call => ({ ...onElection('Observe', request), listens: true }),
+    observe: (request: Fields): EtcdCall => ({ ...onElection('Observe', request), listens: true }),
   }),
 );
 
@@ -175,7 +175,7 @@ const CALLS = new Map<string, (request: Fields) => Call>(
  * `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's, such as `/v3/lease/grant`. The request of any other call is
  * not read, since it may have a password.
  */
-export const callOf = (path: string, request: () => Fields): Call => {
+export const etcdCallOf = (path: string, request: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';
   const read = /^\/v3\w*\/auth\//.test(path) ? undefined : CALLS.get(name.toLowerCase().replace(/^lease/, ''));
   return read ? read(request()) : { name: path.startsWith('/v2/') ? 'v2' : name, detail: '', replyText: ok };

@@ -3,9 +3,9 @@ import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/tap/attribution.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
 import type { Reply, Request } from '../../links/tap/protocol.ts';
-import { type Call, callOf, covers } from './calls.ts';
+import { type EtcdCall, etcdCallOf, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
-import type { EtcdWrites, Outcome } from './writes.ts';
+import type { CallOutcome, EtcdWrites } from './writes.ts';
 
 const STATUS_NAMES = [
   ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound', 'AlreadyExists', 'PermissionDenied'],
@@ -14,29 +14,29 @@ const STATUS_NAMES = [
 ];
 
 interface Pending {
-  readonly call: Call;
+  readonly call: EtcdCall;
   readonly request: Request;
-  readonly settle: (outcome: Outcome) => void;
+  readonly settle: (outcome: CallOutcome) => void;
 }
 
-const topicOf = ({ name, lease, ranges = [] }: Call, keys: LockKeys): Topic => {
+const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic => {
   if (name === 'LeaseKeepAlive') return 'heartbeat';
-  const isAboutLock = ranges.some((range) => keys.concerns(range.key) || keys.exact.some((key) => covers(range, key)));
+  const isAboutLock = ranges.some((range) => keys.concerns(range.key) || keys.exact.some((key) => isInRange(range, key)));
   return isAboutLock || lease !== undefined ? 'lock' : 'other';
 };
 
 /** On a watch's stream, events come between the replies. */
-const answers = ({ name }: Call, reply: () => Fields): boolean => {
+const answers = ({ name }: EtcdCall, reply: () => Fields): boolean => {
   if (name === 'Watch') return reply().integer('created', 3) !== 0n;
   return name !== 'WatchCancel' || reply().integer('canceled', 4) !== 0n;
 };
 
-export class Exchange {
+export class EtcdExchange {
   readonly #path: string;
   readonly #keys: LockKeys;
   readonly #writes: EtcdWrites;
   readonly #pending: Pending[] = [];
-  #last: Call | undefined;
+  #last: EtcdCall | undefined;
 
   constructor(path: string, keys: LockKeys, writes: EtcdWrites) {
     this.#path = path;
@@ -45,7 +45,7 @@ export class Exchange {
   }
 
   request(fields: () => Fields, sent: SentRequest): Request {
-    const call = callOf(this.#path, fields);
+    const call = etcdCallOf(this.#path, fields);
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
     const [text, shape] = topic === 'other' ? [name, name] : [`${name} ${detail}`.trim(), `${name} ${variant ?? ''}`.trim()];
@@ -79,7 +79,7 @@ export class Exchange {
     this.#end('abandoned');
   }
 
-  #end(outcome: Outcome): void {
+  #end(outcome: CallOutcome): void {
     for (const { settle } of this.#pending.splice(0)) settle(outcome);
   }
 }

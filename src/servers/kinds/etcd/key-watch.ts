@@ -11,7 +11,7 @@ import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { sendRequest } from '../../../model/http.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import type { Finding } from '../../links/tap/attribution.ts';
+import type { Attributed } from '../../links/tap/attribution.ts';
 import { keepAttached } from '../../links/tap/keep-attached.ts';
 import { type LockPlace, lockPlaceOf } from '../../links/tap/lock-place.ts';
 import type { KeyWatch, KindContext } from '../../links/tap/protocol.ts';
@@ -161,7 +161,7 @@ export class EtcdWatch implements KeyWatch {
     });
   }
 
-  #write(entry: KeyValue, what: ChangeKind, author: Finding<never>['author']): void {
+  #write(entry: KeyValue, what: ChangeKind, author: Attributed<never>['author']): void {
     const place = this.#placeOf(entry);
     if (!place) return;
     const exists = what !== 'deleted' && what !== 'expired';

@@ -3,12 +3,12 @@ import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
 import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
 import type { Reply } from '../../links/tap/protocol.ts';
-import { Exchange } from './exchange.ts';
+import { EtcdExchange } from './exchange.ts';
 import { jsonFields, protobufFields } from './fields.ts';
 import { type GrpcEvent, GrpcFrames, PREFACE } from './grpc-frames.ts';
 import type { EtcdWrites } from './writes.ts';
 
-type OpenExchange = (path: string) => Exchange;
+type OpenExchange = (path: string) => EtcdExchange;
 
 const UNKNOWN = 2;
 
@@ -18,7 +18,7 @@ const withExactIntegers = (json: string): string =>
 
 const grpcReader = (open: OpenExchange): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
-  const streams = new Map<number, Exchange>();
+  const streams = new Map<number, EtcdExchange>();
   const close = (stream: number): undefined => {
     streams.get(stream)?.abandon();
     streams.delete(stream);
@@ -56,9 +56,9 @@ interface GatewayBody {
 
 const gatewayReader = (open: OpenExchange): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
-  const unanswered: Exchange[] = [];
-  let asking: Exchange | undefined;
-  let answering: Exchange | undefined;
+  const unanswered: EtcdExchange[] = [];
+  let asking: EtcdExchange | undefined;
+  let answering: EtcdExchange | undefined;
   return {
     requestsIn: (chunk, newRequest) =>
       described(messages.client.read(chunk), ({ start: [, path], body, continues }) => {
@@ -83,7 +83,7 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
 };
 
 export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader => {
-  const open: OpenExchange = (path) => new Exchange(path, keys, writes);
+  const open: OpenExchange = (path) => new EtcdExchange(path, keys, writes);
   const [grpc, gateway] = [grpcReader(open), gatewayReader(open)];
   /** The client's first two bytes tell `PRI` from `POST` and `PUT`. */
   let first = '';

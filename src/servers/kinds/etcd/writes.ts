@@ -1,7 +1,7 @@
 /** Follows the contenders' writes and leases on etcd, so that each change that the watch reports gets its author. */
 import type { Millis } from '../../../model/time.ts';
 import { Attribution, type Involvement, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
-import { type Call, covers, type Write } from './calls.ts';
+import { type EtcdCall, type EtcdWrite, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
 
 export interface EtcdChange extends ReportedChange {
@@ -13,7 +13,7 @@ export interface EtcdChange extends ReportedChange {
 }
 
 /** A reply, the status code of an error, or the end of a call that the client has given up. */
-export type Outcome = Fields | number | 'abandoned';
+export type CallOutcome = Fields | number | 'abandoned';
 
 /** gRPC's codes for a request that was not applied, such as NotFound for a lease that is gone. After others it may have been. */
 const REFUSALS = [3, 5, 7, 9, 11, 16];
@@ -28,23 +28,23 @@ interface Lease {
 
 class EtcdSuspect implements Suspect<EtcdChange> {
   readonly request: SentRequest;
-  readonly #call: Call;
+  readonly #call: EtcdCall;
   position: bigint | undefined;
   reply: Fields | undefined;
   isAbandoned = false;
 
-  constructor(call: Call, request: SentRequest) {
+  constructor(call: EtcdCall, request: SentRequest) {
     this.#call = call;
     this.request = request;
   }
 
   involvement(change: EtcdChange): Involvement {
     if (this.#call.name === 'LeaseRevoke') return change.isRemoval && change.lease === this.#call.lease ? 'may' : 'did-not';
-    const all = (this.#call.writes ?? []).filter((write) => covers(write, change.key)).map((write) => this.#through(write, change));
+    const all = (this.#call.writes ?? []).filter((write) => isInRange(write, change.key)).map((write) => this.#through(write, change));
     return all.find((one) => one === 'did') ?? all.find((one) => one === 'may') ?? 'did-not';
   }
 
-  #through(write: Write, { isRemoval, revision, lease }: EtcdChange): Involvement {
+  #through(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
     if (write.kind === 'enqueue') return !isRemoval || this.isAbandoned ? 'may' : 'did-not';
     if (isRemoval !== (write.kind === 'delete') || (write.kind === 'put' && (write.lease ?? lease) !== lease)) return 'did-not';
     if (!this.reply) return 'may';
@@ -69,7 +69,7 @@ export class EtcdWrites {
   }
 
   /** @returns the function to call with the request's outcome */
-  follow(call: Call, request: SentRequest): (outcome: Outcome) => void {
+  follow(call: EtcdCall, request: SentRequest): (outcome: CallOutcome) => void {
     const suspect = new EtcdSuspect(call, request);
     const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
     if (mayWrite) this.attribution.add(suspect);
@@ -86,7 +86,7 @@ export class EtcdWrites {
     };
   }
 
-  #noteLease({ name, lease }: Call, { passedAt }: SentRequest, reply: Fields): void {
+  #noteLease({ name, lease }: EtcdCall, { passedAt }: SentRequest, reply: Fields): void {
     if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
     // etcd refuses to revoke a lease that has expired.
     if (name === 'LeaseRevoke') this.#remember(lease, { ttl: this.ttlOf(lease), lastsUntil: Number.POSITIVE_INFINITY });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keyOf, type Lease, observeLease, pathOf } from './lease.ts';
+import { type Lease, leaseKeyOf, leasePathOf, observeLease } from './lease.ts';
 
 const at = (time: string): string => `2026-01-01T${time}Z`;
 const CLOCKS = { here: Date.parse(at('12:00:20.400')), server: Date.parse(at('12:00:20')) };
@@ -36,6 +36,6 @@ it.for([
   ['default', 'orders'],
   ['shop', 'shop/orders'],
 ] as const)('finds a Lease of the namespace %s by its key', ([namespace, key]) => {
-  expect(keyOf(lease({}, undefined, namespace))).toBe(key);
-  expect(pathOf(key)).toBe(`/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/orders`);
+  expect(leaseKeyOf(lease({}, undefined, namespace))).toBe(key);
+  expect(leasePathOf(key)).toBe(`/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/orders`);
 });

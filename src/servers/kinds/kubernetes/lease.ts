@@ -17,17 +17,17 @@ export interface Lease {
 }
 
 /** `orders`, or `shop/orders` outside the default namespace. */
-export const keyOf = ({ metadata: { namespace, name } }: Lease): string =>
+export const leaseKeyOf = ({ metadata: { namespace, name } }: Lease): string =>
   namespace === DEFAULT_NAMESPACE ? name : `${namespace}/${name}`;
 
-export const pathOf = (key: string): string => {
+export const leasePathOf = (key: string): string => {
   const [name, namespace = DEFAULT_NAMESPACE] = key.split('/').map(encodeURIComponent).reverse();
   return `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`;
 };
 
 /** Wall clocks, in milliseconds since 1970. */
 interface Clocks {
-  /** Of this machine, on which the holders run. */
+  /** The clock of this machine, on which the holders run. */
   readonly here: Millis;
   /** Rounded down to a second. */
   readonly server: Millis;

@@ -4,7 +4,7 @@ import { clockFrom, newOrigin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { LockSession, Server, ServerProcess } from '../../server.ts';
-import { keyOf, type Lease, observeLease, pathOf, SECOND } from './lease.ts';
+import { type Lease, leaseKeyOf, leasePathOf, observeLease, SECOND } from './lease.ts';
 
 /** As in docker-compose.yml. It is no secret: the API server does not allow everything to anonymous clients, so they need some token. */
 export const TOKEN = 'redlock-chaos';
@@ -44,18 +44,18 @@ export class ApiServer extends MetricsServer implements Server {
   }
 
   async observe(key: string): Promise<ObservedKey> {
-    const { found, date } = await this.#get<Lease>(pathOf(key));
+    const { found, date } = await this.#get<Lease>(leasePathOf(key));
     return found && observeLease(found, { here: this.#clock.date().getTime(), server: Date.parse(date) });
   }
 
   async keys(): Promise<readonly string[]> {
     const { found } = await this.#get<{ readonly items: readonly Lease[] }>(ALL_LEASES);
-    return (found?.items ?? []).filter(({ spec }) => spec.holderIdentity).map(keyOf);
+    return (found?.items ?? []).filter(({ spec }) => spec.holderIdentity).map(leaseKeyOf);
   }
 
   /** Each renewal raises the version. A waiter counts the duration from when it first sees the last renewal, and may look seldom: hence the delay. */
   async session(key: string): Promise<LockSession | undefined> {
-    const { found } = await this.#get<Lease>(pathOf(key));
+    const { found } = await this.#get<Lease>(leasePathOf(key));
     const { holderIdentity, leaseDurationSeconds } = found?.spec ?? {};
     if (!found || !holderIdentity) return undefined;
     const ttl = leaseDurationSeconds && leaseDurationSeconds * SECOND;

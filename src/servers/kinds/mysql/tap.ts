@@ -4,7 +4,7 @@ import type { Clock } from '../../../model/time.ts';
 import { bursts } from '../../links/tap/bursts.ts';
 import type { ConnectionContext, Protocol, Reply, Request } from '../../links/tap/protocol.ts';
 import { RecentMap } from '../../links/tap/recent-map.ts';
-import { describeStatement, protocolStep, type Statement, shortened } from '../postgresql/tap/statement.ts';
+import { describeStatement, protocolStep, type SqlStatement, shortenedSql } from '../postgresql/tap/statement.ts';
 
 const HEADER = 4;
 const [QUERY, PING, PREPARE, EXECUTE, SEND_DATA, CLOSE] = [0x03, 0x0e, 0x16, 0x17, 0x18, 0x19];
@@ -14,7 +14,7 @@ const STATEMENTS_REMEMBERED = 5_000;
 /** Unlike in PostgreSQL, double quotes make a string, a backslash always escapes, and `#` begins a comment. */
 const QUOTED = /`([^`]*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
 
-export const describeMysql = (sql: string): Statement =>
+export const describeMysql = (sql: string): SqlStatement =>
   describeStatement(sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')));
 
 const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
@@ -33,11 +33,11 @@ export const isMysqlGreeting = (chunk: Buffer): boolean =>
   chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
 
 export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protocol => {
-  const prepared = new RecentMap<number, Statement>(STATEMENTS_REMEMBERED);
-  let [running, preparing]: (Statement | undefined)[] = [];
+  const prepared = new RecentMap<number, SqlStatement>(STATEMENTS_REMEMBERED);
+  let [running, preparing]: (SqlStatement | undefined)[] = [];
   let isReadable: boolean | undefined;
 
-  const statementIn = (packet: Buffer): Statement => {
+  const statementIn = (packet: Buffer): SqlStatement => {
     if (packet[3] !== 0) return protocolStep('connect');
     // MySQL 8 puts the number of query attributes before the text.
     const text = (): string => packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1), sizeOf(packet));
@@ -48,9 +48,9 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
     return command === PING ? describeMysql('') : protocolStep(command === PREPARE ? 'prepare' : 'connect');
   };
 
-  const requestOf = ({ sql, shape, kind, commits }: Statement): Omit<Request, 'id'> => ({
+  const requestOf = ({ sql, shape, kind, commits }: SqlStatement): Omit<Request, 'id'> => ({
     topic: kind === 'ping' ? 'heartbeat' : kind === 'setup' ? 'other' : 'lock',
-    text: shortened(sql) || shape,
+    text: shortenedSql(sql) || shape,
     shape,
     ...(commits && { commits }),
   });

@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import { NOW } from '../../until-answered.ts';
+import { PROBE_TIMEOUT } from '../../until-answered.ts';
 
 export interface KnockStyle {
   /** The server speaks first, and its greeting is awaited. */
@@ -116,7 +116,7 @@ export const answeredStyle = async (
 export const speaksFirst = async (address: Address): Promise<boolean> => {
   const late = new AbortController();
   const greeted = Knock.open(address, AFTER_GREETING, late.signal).catch(() => undefined);
-  await answeredStyle(address, WITHOUT_GREETING, NOW);
+  await answeredStyle(address, WITHOUT_GREETING, PROBE_TIMEOUT);
   const timer = setTimeout(() => late.abort(), GREETING_LIMIT);
   using knock = await greeted;
   clearTimeout(timer);

@@ -66,7 +66,7 @@ export const announcesLink = (command: string): boolean => /\{([a-z][a-z0-9-]*\.
 interface ServerPorts {
   readonly name: string;
   readonly port: number;
-  /** Of the link that contenders share. Undefined if each has its own. */
+  /** The port of the link that contenders share. Undefined if each has its own. */
   readonly linkPort: number | undefined;
 }
 

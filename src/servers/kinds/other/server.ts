@@ -12,7 +12,7 @@ import { deleteData } from '../../delete-data.ts';
 import type { Link } from '../../links/links.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { ArrivalTest, ClockReading, Connection, Probe, Server, ServerProcess } from '../../server.ts';
-import { NOW, untilAnswered } from '../../until-answered.ts';
+import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 import { AFTER_GREETING, acceptsConnections, answeredStyle, Knock, type KnockStyle, speaksFirst, WITHOUT_GREETING } from './knock.ts';
 import { KnockResponder } from './knock-responder.ts';
 import { READINESS_LIMIT } from './readiness.ts';
@@ -48,7 +48,7 @@ export class KnockedServer implements Connection {
     return (await this.greets()) ? [AFTER_GREETING] : WITHOUT_GREETING;
   }
 
-  async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
+  async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     const style = await answeredStyle(this.address, await this.styles(), limit, signal);
     this.#style = style ?? this.#style;
     return style !== undefined;
@@ -77,9 +77,9 @@ export class OtherServer extends KnockedServer implements Server {
     return this.#kind === 'silent';
   }
 
-  override async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
+  override async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     if (this.#kind === 'answering') return super.answers(limit, signal);
-    if (this.#kind === undefined && (await super.answers(Math.min(limit, NOW), signal))) {
+    if (this.#kind === undefined && (await super.answers(Math.min(limit, PROBE_TIMEOUT), signal))) {
       this.#kind = 'answering';
       return true;
     }

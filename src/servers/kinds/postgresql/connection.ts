@@ -4,7 +4,7 @@ import { namedWithin, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
-import { NOW, untilAnswered } from '../../until-answered.ts';
+import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 import { PostgresClient, type Row } from './client.ts';
 
 const CALL_LIMIT: Millis = 2_000;
@@ -42,7 +42,7 @@ export class PostgresConnection implements Connection {
     return Object.values((await this.call(text, ...values))[0] ?? {})[0];
   }
 
-  async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
+  async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     return within(limit, `${this.#name} select 1`, this.#client.query('select 1'), signal).then(
       () => true,
       () => false,

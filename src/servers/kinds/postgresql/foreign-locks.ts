@@ -6,7 +6,7 @@ import { keyOf, type LockName } from '../../../model/postgres-lock.ts';
 import type { Row } from './client.ts';
 import { readLockRow } from './lock-row.ts';
 import { quoted, SESSION } from './schema.ts';
-import { fieldsSql, idSql, NOW_SQL, type Query, readTables, type Table, timeIn } from './tables.ts';
+import { fieldsSql, idSql, NOW_SQL, type Query, readTables, type Table, timeColumnOf } from './tables.ts';
 
 type ForeignLock = Extract<ObservedKey, { readonly value: string }>;
 type ForeignLocks = ReadonlyMap<string, ForeignLock>;
@@ -32,7 +32,7 @@ join (select transactionid as its_number, ${SESSION} as its_session from pg_lock
 as its_transaction on ${ROW}.xmax = its_number`;
 
 const leaseRows = (table: Table, column: string): string[] => {
-  const time = timeIn(table, column, ROW);
+  const time = timeColumnOf(table, column, ROW);
   if (!time) return [];
   const [left, isEndless] = [`${time.sql} - ${NOW_SQL}`, `${time.sql} = 'infinity'`];
   return [

@@ -55,7 +55,7 @@ export interface TimeColumn {
 }
 
 /** Undefined if the column holds no times. Whole seconds do not count: they leave open in which second the lock regards its lease as over. */
-export const timeIn = ({ types }: Table, name: string, row: string): TimeColumn | undefined => {
+export const timeColumnOf = ({ types }: Table, name: string, row: string): TimeColumn | undefined => {
   const [column, type = ''] = [columnOf(row, name), types[name]];
   const epochOf = (time: string): string => `(1000 * date_part('epoch', ${time}))`;
   if (type === 'timestamp with time zone') return { sql: epochOf(column) };

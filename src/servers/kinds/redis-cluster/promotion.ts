@@ -7,8 +7,8 @@ import type { ClusterServer, Membership } from './server.ts';
 type Member = Pick<Membership, 'id'> & { readonly server: ClusterServer };
 
 /** `keeping`: the names of the lock's master and its replica. */
-export const votedMaster = (members: ReadonlyMap<string, Member>, keeping: ReadonlySet<string>): Succession => {
-  const shard = [...members].filter(([name]) => keeping.has(name));
+export const clusterFailover = (members: ReadonlyMap<string, Member>, shardNodes: ReadonlySet<string>): Succession => {
+  const shard = [...members].filter(([name]) => shardNodes.has(name));
   const follows = async (name: string): Promise<boolean | undefined> =>
     members
       .get(name)

@@ -3,15 +3,15 @@ import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { ReadyServers, StartContext } from '../../kind.ts';
 import { versionIn } from '../redis/version.ts';
-import { votedMaster } from './promotion.ts';
+import { clusterFailover } from './promotion.ts';
 import type { ClusterServer } from './server.ts';
 
 /** A master waits for two seconds after its start before it answers. */
 const READY_LIMIT: Millis = 30_000;
 
 export const startRedisCluster = async ({ plan, start, withRole, signal }: StartContext): Promise<ReadyServers> => {
-  const keeping = withRole('shard', 'shard-replica');
-  const all = [...keeping, ...withRole('other-shard')].map(({ name, server }) => [name, server as ClusterServer] as const);
+  const shardNodes = withRole('shard', 'shard-replica');
+  const all = [...shardNodes, ...withRole('other-shard')].map(({ name, server }) => [name, server as ClusterServer] as const);
   const names = new Set(all.map(([name]) => name));
   await start(plan.nodes.filter(({ name }) => names.has(name)));
   const ready = (server: ClusterServer) => async () => (await server.isReady()) || undefined;
@@ -22,7 +22,7 @@ export const startRedisCluster = async ({ plan, start, withRole, signal }: Start
   const [first] = members.values();
   return {
     version: first ? versionIn(await first.server.info('server')) : 'unknown',
-    succession: votedMaster(members, new Set(keeping.map(({ name }) => name))),
+    succession: clusterFailover(members, new Set(shardNodes.map(({ name }) => name))),
     /** Clients find the master of a key themselves. The map translates the announced addresses into links. */
     lockServers(links) {
       const own = links.flatMap(({ to, address }) => [members.get(to)].flatMap((one) => (one ? [{ to, address, ...one }] : [])));

@@ -5,7 +5,7 @@ import { namedWithin, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
-import { NOW, untilAnswered } from '../../until-answered.ts';
+import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 
 const CALL_LIMIT: Millis = 2_000;
 const RECONNECT: Millis = 20;
@@ -63,7 +63,7 @@ export class RedisConnection implements Connection {
   }
 
   /** Whether it answers now. */
-  async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
+  async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     return within(limit, `${this.#name} PING`, this.#send('PING', []), signal).then(
       () => true,
       () => false,

@@ -11,7 +11,7 @@ import type { RedisServer } from './server.ts';
 const SILENCE: Millis = 1_200;
 const SILENCE_LIMIT: Millis = 5_000;
 
-export interface Promotion {
+export interface PromotionOptions {
   readonly sentinels: readonly { readonly node: Node; readonly sentinel: Sentinel }[];
   /** Primary and replicas, by name. */
   readonly servers: ReadonlyMap<string, RedisServer>;
@@ -21,7 +21,7 @@ export interface Promotion {
 export const majorityOf = (answers: readonly (string | undefined)[]): string | undefined =>
   answers.find((one) => one !== undefined && answers.filter((other) => other === one).length > answers.length / 2);
 
-export const promotionBy = ({ sentinels, servers }: Promotion): Succession => {
+export const promotionBy = ({ sentinels, servers }: PromotionOptions): Succession => {
   const roleOf = async (name: string | undefined): Promise<string | undefined> => {
     const server = name === undefined ? undefined : servers.get(name);
     const role = (await server?.call('ROLE').catch(() => undefined)) as [string] | undefined;

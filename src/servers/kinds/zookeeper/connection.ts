@@ -5,7 +5,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { Connection } from '../../server.ts';
-import { NOW, untilAnswered } from '../../until-answered.ts';
+import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 import { ZookeeperConnection } from './wire-client.ts';
 
 const CALL_LIMIT: Millis = 2_000;
@@ -110,7 +110,7 @@ export class SessionConnection implements Connection {
     }
   }
 
-  async answers(limit: Millis = NOW, signal?: AbortSignal): Promise<boolean> {
+  async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     const pong = this.open().then((connection) => connection.ask('ping'));
     return within(limit, `${this.#name} ping`, pong, signal).then(
       () => true,

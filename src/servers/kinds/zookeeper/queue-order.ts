@@ -3,10 +3,10 @@
 const DIGITS = 10;
 
 /** Escapes the key, since a node's name must not contain a slash. */
-export const folderOf = (key: string): string => `/${encodeURIComponent(key)}`;
+export const queuePathOf = (key: string): string => `/${encodeURIComponent(key)}`;
 
 /** Custom locks have paths, our own locks have other keys. */
-export const pathOfLock = (key: string): string => (key.startsWith('/') ? key : folderOf(key));
+export const pathOfLock = (key: string): string => (key.startsWith('/') ? key : queuePathOf(key));
 
 export const isSequential = (path: string): boolean => /\d{10}$/.test(path);
 

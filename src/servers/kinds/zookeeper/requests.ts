@@ -61,7 +61,7 @@ const ERRORS: Readonly<Record<number, string>> = {
 export const errorName = (code: number): string => ERRORS[code] ?? `error ${code}`;
 
 /** Codes below this are refusals. After a system error, the request may have been applied. */
-export const isRefusal = (code: number): boolean => code <= -100;
+export const isRefusalCode = (code: number): boolean => code <= -100;
 
 export const EVENTS: Readonly<Record<number, string>> = {
   1: 'NodeCreated',

@@ -2,7 +2,7 @@
 import type { Millis } from '../../../model/time.ts';
 import { Attribution, type Involvement, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
 import { isSequential, withoutNumber } from './queue-order.ts';
-import { isRefusal, type Operation, type ZookeeperRequest, type ZookeeperResult } from './requests.ts';
+import { isRefusalCode, type Operation, type ZookeeperRequest, type ZookeeperResult } from './requests.ts';
 
 export type WriteName = 'create' | 'delete' | 'setData';
 
@@ -85,7 +85,7 @@ export class ZookeeperWrites {
       if (code === 0) this.#noteAnswer(session(), request, parsed.name === 'closeSession');
       if (!mayWrite) return;
       if (code === 0) [suspect.position, suspect.created] = [zxid, created];
-      if (isRefusal(code)) this.attribution.clear(suspect);
+      if (isRefusalCode(code)) this.attribution.clear(suspect);
       else this.attribution.review();
     };
   }

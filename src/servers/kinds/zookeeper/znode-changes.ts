@@ -1,7 +1,7 @@
 /** Turns the notifications of one connection to ZooKeeper into the changes of the lock's keys. A notification has only a type and a path. */
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
-import type { Finding } from '../../links/tap/attribution.ts';
+import type { Attributed } from '../../links/tap/attribution.ts';
 import type { KindContext } from '../../links/tap/protocol.ts';
 import { byNumber, pathOfLock } from './queue-order.ts';
 import { flag, NO_NODE, text, type ZookeeperConnection, ZookeeperRefusal, type ZookeeperReply } from './wire-client.ts';
@@ -138,7 +138,7 @@ export class ZnodeChanges {
     return inquiry;
   }
 
-  #onFinding(change: ZnodeChange, znode: Znode, { author, suspects, isUnprompted }: Finding<ZookeeperSuspect>): void {
+  #onFinding(change: ZnodeChange, znode: Znode, { author, suspects, isUnprompted }: Attributed<ZookeeperSuspect>): void {
     if (change.name === 'create') {
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
       if (owners.size === 1 && this.#writes.attribution.seesAll) znode.owner ??= [...owners][0];
@@ -149,7 +149,7 @@ export class ZnodeChanges {
     }
   }
 
-  #write(path: string, znode: Znode, what: ChangeKind, author: Finding<never>['author']): void {
+  #write(path: string, znode: Znode, what: ChangeKind, author: Attributed<never>['author']): void {
     const place = placeOf(this.#context.keys, path);
     // A persistent znode outside a queue is a folder, such as the one that holds the queue.
     if (!place || (znode.owner === 0n && !place.queued)) return;

@@ -44,7 +44,7 @@ export interface ReportedChange {
   mayBeExpiry(at: Millis): boolean;
 }
 
-export interface Finding<Found> {
+export interface Attributed<Found> {
   /** Empty unless it is certain. */
   readonly author: { readonly by?: string; readonly request?: number };
   /** The requests that may have made the change. */
@@ -56,10 +56,10 @@ export interface Finding<Found> {
 interface Waiting<Change, Found> {
   readonly change: Change;
   readonly at: Millis;
-  readonly write: (finding: Finding<Found>) => void;
+  readonly write: (finding: Attributed<Found>) => void;
 }
 
-const authorAmong = ([first, ...others]: readonly SentRequest[]): Finding<never>['author'] => {
+const authorAmong = ([first, ...others]: readonly SentRequest[]): Attributed<never>['author'] => {
   if (!first || others.some(({ by }) => by !== first.by)) return {};
   return others.length === 0 ? { by: first.by, request: first.id } : { by: first.by };
 };
@@ -100,7 +100,7 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
   }
 
   /** Calls `write` once the change is decided. Changes keep their order. */
-  report(change: Change, write: (finding: Finding<Found>) => void): void {
+  report(change: Change, write: (finding: Attributed<Found>) => void): void {
     this.#waiting.push({ change, at: now(), write });
     this.review();
   }
@@ -132,7 +132,7 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
     }
   }
 
-  #examine({ change, at }: Waiting<Change, Found>): { finding: Finding<Found>; patience: Millis } {
+  #examine({ change, at }: Waiting<Change, Found>): { finding: Attributed<Found>; patience: Millis } {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 /** Beyond this, the lane stops reading until it may pass bytes on. */
 const MOST_HELD = 1_024 * 1_024;
 
-export interface Piece<Message> {
+export interface Chunk<Message> {
   bytes: Buffer;
   message: Message | undefined;
   /** The sender has closed its side, or has reset the connection. */
@@ -16,27 +16,27 @@ export interface LaneOptions<Message> {
   readonly to: Socket;
   /** The lane reads on until so many bytes wait for the receiver. Default: the socket's high-water mark. */
   readonly readAhead?: number;
-  readonly isHeld: (piece: Piece<Message>) => boolean;
-  readonly onPass: (piece: Piece<Message>) => void;
+  readonly isHeld: (piece: Chunk<Message>) => boolean;
+  readonly onPass: (piece: Chunk<Message>) => void;
   /** Called before the pieces that have passed are sent. */
   readonly beforeSend: () => void;
 }
 
 export class Lane<Message> {
   readonly #options: LaneOptions<Message>;
-  readonly #pieces: Piece<Message>[] = [];
+  readonly #pieces: Chunk<Message>[] = [];
 
   constructor(options: LaneOptions<Message>) {
     this.#options = options;
     options.to.on('drain', () => this.pass());
   }
 
-  get waiting(): readonly Piece<Message>[] {
+  get waiting(): readonly Chunk<Message>[] {
     return this.#pieces;
   }
 
   /** It waits for `pass`. */
-  add(piece: Piece<Message>): void {
+  add(piece: Chunk<Message>): void {
     this.#pieces.push(piece);
   }
 
@@ -54,7 +54,7 @@ export class Lane<Message> {
     else if (from.isPaused()) from.resume();
   }
 
-  #send(pieces: readonly Piece<Message>[]): void {
+  #send(pieces: readonly Chunk<Message>[]): void {
     const { to } = this.#options;
     const [only] = pieces;
     const bytes = only && pieces.length === 1 ? only.bytes : Buffer.concat(pieces.map((piece) => piece.bytes));

@@ -48,7 +48,7 @@ export class LockKeys {
   /** The texts by which a key or channel is named after the lock. */
   readonly #stems: readonly string[];
   readonly #acquires: readonly string[] | undefined;
-  /** Of the keys that only a pattern matches: whether an acquire has had them. */
+  /** For each key that only a pattern matches, whether an acquire has named it. */
   readonly #followed = new RecentMap<string, boolean>(KEYS_REMEMBERED);
   readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];

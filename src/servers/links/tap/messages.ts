@@ -47,7 +47,7 @@ export interface TapCalls {
   close(): Promise<number>;
 }
 
-export interface Call {
+export interface TapCall {
   readonly id: number;
   readonly method: keyof TapCalls;
   readonly parameters: readonly unknown[];

@@ -11,7 +11,7 @@ import type { ServerError, TrapSpec } from '../../../model/trap.ts';
 import type { LinkState } from '../links.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
-import type { Call, FromTap, Route, TapCalls, TapPlan } from './messages.ts';
+import type { FromTap, Route, TapCall, TapCalls, TapPlan } from './messages.ts';
 import type { KeyWatch, KindTap, OpenKindTap } from './protocol.ts';
 import { TapLog } from './tap-log.ts';
 import { TappedConnection } from './tapped-connection.ts';
@@ -159,7 +159,7 @@ class TapHost implements TapCalls {
 export const hostTap = (port: MessagePort, kinds: KindTaps): void => {
   const post = (message: FromTap): void => port.postMessage(message);
   const host = new TapHost(kinds, post);
-  port.on('message', async ({ id, method, parameters }: Call) => {
+  port.on('message', async ({ id, method, parameters }: TapCall) => {
     try {
       post({ type: 'answer', id, value: await Reflect.apply(host[method], host, parameters) });
     } catch (error) {

@@ -9,7 +9,7 @@ import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
 import type { TapControl, Trap, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
 import type { Link } from '../links.ts';
-import type { Call, FromTap, Route, TapCalls, TapPlan } from './messages.ts';
+import type { FromTap, Route, TapCall, TapCalls, TapPlan } from './messages.ts';
 
 export type TappedLink = Pick<Link, 'name' | 'from' | 'to' | 'address' | 'onSwitch'>;
 
@@ -94,7 +94,7 @@ export class Tap implements TapControl, AsyncDisposable {
         if (error === undefined) resolve(value as Awaited<ReturnType<TapCalls[Method]>>);
         else reject(new InfrastructureError(`the tap: ${error}`));
       });
-      this.#port.postMessage({ id, method, parameters } satisfies Call);
+      this.#port.postMessage({ id, method, parameters } satisfies TapCall);
     });
   }
 

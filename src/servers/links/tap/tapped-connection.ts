@@ -4,7 +4,7 @@ import type { Clock } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
 import { bursts } from './bursts.ts';
-import { Lane, type Piece } from './lane.ts';
+import { type Chunk, Lane } from './lane.ts';
 import type { ConnectionContext, KindTap, Protocol, Reply, Request } from './protocol.ts';
 import type { TapLog } from './tap-log.ts';
 
@@ -17,9 +17,9 @@ const READ_AHEAD = 64 * 1_024 * 1_024;
 
 /** What a connection asks and tells the traps. */
 export interface ConnectionTraps {
-  onRequest(connection: TappedConnection, piece: Piece<Request>, request: Request): void;
-  onReply(connection: TappedConnection, piece: Piece<Reply>, reply: Reply): void;
-  holds(connection: TappedConnection, piece: Piece<unknown>): boolean;
+  onRequest(connection: TappedConnection, piece: Chunk<Request>, request: Request): void;
+  onReply(connection: TappedConnection, piece: Chunk<Reply>, reply: Reply): void;
+  holds(connection: TappedConnection, piece: Chunk<unknown>): boolean;
 }
 
 export interface TappedConnectionOptions {
@@ -55,7 +55,7 @@ export class TappedConnection {
     this.#link = link;
     const server = new Socket({ allowHalfOpen: true }).setNoDelay();
     this.#sockets = { client, server };
-    const shared = { isHeld: (piece: Piece<unknown>) => !this.#isConnected || traps.holds(this, piece), beforeSend: () => log.flush() };
+    const shared = { isHeld: (piece: Chunk<unknown>) => !this.#isConnected || traps.holds(this, piece), beforeSend: () => log.flush() };
     this.#lanes = {
       client: new Lane<Request>({
         ...shared,
@@ -144,11 +144,11 @@ export class TappedConnection {
     this.pass();
   }
 
-  #passRequest({ message }: Piece<Request>): void {
+  #passRequest({ message }: Chunk<Request>): void {
     if (message && message.topic !== 'burst') this.#protocol.onPassed?.(message);
   }
 
-  #passReply({ message, end }: Piece<Reply>): void {
+  #passReply({ message, end }: Chunk<Reply>): void {
     if (message) this.#log.add({ type: 'reply', ...this.name, ...message });
     if (end) this.#recordClosed();
   }
@@ -169,7 +169,7 @@ export class TappedConnection {
     return this.#sockets.client.bytesRead;
   }
 
-  get waitingRequests(): readonly Piece<Request>[] {
+  get waitingRequests(): readonly Chunk<Request>[] {
     return this.#lanes.client.waiting;
   }
 
@@ -184,7 +184,7 @@ export class TappedConnection {
   }
 
   /** `piece` must be held back, and `error` must be one of `errorsFor`. */
-  fail(piece: Piece<Request>, error: ServerError): void {
+  fail(piece: Chunk<Request>, error: ServerError): void {
     if (piece.message) piece.bytes = this.#protocol.fail?.(piece.message, piece.bytes, error) ?? piece.bytes;
   }
 

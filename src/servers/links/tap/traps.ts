@@ -1,7 +1,7 @@
 /** The traps of one run, as the tap's thread keeps them. */
 import type { Millis } from '../../../model/time.ts';
 import { keyFamilyOf, type ServerError, type TrappedRequest, type TrapSpec } from '../../../model/trap.ts';
-import type { Piece } from './lane.ts';
+import type { Chunk } from './lane.ts';
 import type { Reply, Request } from './protocol.ts';
 import { bounded, boundedKeys } from './tap-log.ts';
 import type { ConnectionTraps, TappedConnection } from './tapped-connection.ts';
@@ -11,10 +11,10 @@ const REPLY_LIMIT: Millis = 300;
 
 interface Catch {
   readonly connection: TappedConnection;
-  readonly piece: Piece<Request>;
+  readonly piece: Chunk<Request>;
   readonly request: TrappedRequest;
   /** The pieces that came with the request or before it, and may still pass. */
-  readonly passing: ReadonlySet<Piece<unknown>>;
+  readonly passing: ReadonlySet<Chunk<unknown>>;
 }
 
 interface SetTrap {
@@ -24,7 +24,7 @@ interface SetTrap {
   /** With `followedBy`: the connection of the counted request. */
   followed?: TappedConnection;
   caught?: Catch;
-  reply?: Piece<Reply>;
+  reply?: Chunk<Reply>;
   /** Runs while the trap waits for the reply. */
   timer?: NodeJS.Timeout | undefined;
   isClosed?: true;
@@ -55,7 +55,7 @@ export class Traps implements ConnectionTraps {
     this.#traps.set(id, { spec, onSprung, seen: 0 });
   }
 
-  onRequest(connection: TappedConnection, piece: Piece<Request>, request: Request): void {
+  onRequest(connection: TappedConnection, piece: Chunk<Request>, request: Request): void {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) continue;
@@ -70,7 +70,7 @@ export class Traps implements ConnectionTraps {
     }
   }
 
-  onReply(_: TappedConnection, piece: Piece<Reply>, reply: Reply): void {
+  onReply(_: TappedConnection, piece: Chunk<Reply>, reply: Reply): void {
     for (const trap of this.#traps.values()) {
       if (trap.spec.holds !== 'reply' || trap.reply || !trap.caught || trap.caught.request.id !== reply.request) continue;
       trap.reply = piece;
@@ -84,7 +84,7 @@ export class Traps implements ConnectionTraps {
     if (trap.caught) trap.onSprung(trap.caught.request);
   }
 
-  holds(connection: TappedConnection, piece: Piece<unknown>): boolean {
+  holds(connection: TappedConnection, piece: Chunk<unknown>): boolean {
     for (const { spec, caught, reply } of this.#traps.values()) {
       if (!caught || caught.passing.has(piece)) continue;
       if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;

@@ -17,7 +17,7 @@ const cliConfig = z.object({
   credHelpers: z.record(z.string(), z.string()).optional().catch(undefined),
 });
 
-export const readJson = (path: string): unknown => {
+export const readConfigFile = (path: string): unknown => {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));
   } catch {
@@ -27,4 +27,5 @@ export const readJson = (path: string): unknown => {
 
 export const cliFolder = (): string => process.env['DOCKER_CONFIG'] || join(homedir(), '.docker');
 
-export const readCliConfig = (): z.infer<typeof cliConfig> => cliConfig.safeParse(readJson(join(cliFolder(), 'config.json'))).data ?? {};
+export const readCliConfig = (): z.infer<typeof cliConfig> =>
+  cliConfig.safeParse(readConfigFile(join(cliFolder(), 'config.json'))).data ?? {};

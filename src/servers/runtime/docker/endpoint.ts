@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { InfrastructureError } from '../../../model/errors.ts';
-import { cliFolder, readCliConfig, readJson } from './cli-config.ts';
+import { cliFolder, readCliConfig, readConfigFile } from './cli-config.ts';
 
 const DEFAULT_SOCKET = '/var/run/docker.sock';
 
@@ -56,7 +56,7 @@ const parse = (name: string, tls: TlsMaterial | undefined): EngineEndpoint => {
 
 const ofContext = (context: string, folder: string): EngineEndpoint => {
   const digest = createHash('sha256').update(context).digest('hex');
-  const meta = contextMeta.safeParse(readJson(join(folder, 'contexts', 'meta', digest, 'meta.json')));
+  const meta = contextMeta.safeParse(readConfigFile(join(folder, 'contexts', 'meta', digest, 'meta.json')));
   if (!meta.success) {
     throw new InfrastructureError(`the Docker context ${context} has no endpoint in ${folder}`, {
       hint: 'Choose another with `docker context use`, set DOCKER_HOST, or use --infra local.',

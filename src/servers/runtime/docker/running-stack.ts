@@ -13,7 +13,7 @@ import {
   containerName,
   type IsolatedFile,
   type IsolateOptions,
-  isolate,
+  isolateStack,
   namespaceOwnerOf,
   volumeName,
 } from '../stack/isolate.ts';
@@ -51,7 +51,7 @@ export class RunningStack implements AsyncDisposable {
   constructor(docker: Docker, stack: Stack, options: IsolateOptions) {
     this.#docker = docker;
     this.#stack = stack;
-    ({ file: this.#file, copies: this.#copies } = isolate(stack, options));
+    ({ file: this.#file, copies: this.#copies } = isolateStack(stack, options));
     this.#copier = new StackCopier(docker, options);
   }
 
@@ -69,7 +69,7 @@ export class RunningStack implements AsyncDisposable {
     return this.#inTurn(() => this.#bringUp(Object.keys(this.#file.services), signal));
   }
 
-  /** Of a server with two networks, the address that this machine can reach. */
+  /** If the server is on two networks, returns the address that this machine can reach. */
   async ipAddressOf(server: string): Promise<string | undefined> {
     const { Networks } = (await this.#inspect(namespaceOwnerOf(server))).NetworkSettings;
     return (Networks[this.#file.name] ?? Networks[closedNetworkOf(this.#file.name)])?.IPAddress;

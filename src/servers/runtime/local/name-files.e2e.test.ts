@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { until } from '../../../model/deadline.ts';
-import { hostsMount, type Mount, makeNameMounts } from './name-files.ts';
+import { type FileMount, hostsMount, makeNameMounts } from './name-files.ts';
 import { LocalProcess } from './process.ts';
 
 it('a server resolves the name of another on a machine that uses only DNS', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
-  const machine: Mount = { from: join(folder, 'machine.conf'), at: '/etc/nsswitch.conf' };
+  const machine: FileMount = { from: join(folder, 'machine.conf'), at: '/etc/nsswitch.conf' };
   writeFileSync(machine.from, 'hosts: dns\n');
   const server = new LocalProcess({
     name: 'redis-6',

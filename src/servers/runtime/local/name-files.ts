@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Mounts the file `from` over `at`. */
-export interface Mount {
+export interface FileMount {
   readonly from: string;
   readonly at: string;
 }
@@ -16,7 +16,7 @@ const SOURCES = '/etc/nsswitch.conf';
 const NSCD = '/var/run/nscd';
 
 /** The mounts that all network namespaces share. Paths that this machine does not have need no mount. */
-export const makeNameMounts = (folder: string): Mount[] => {
+export const makeNameMounts = (folder: string): FileMount[] => {
   const sources = join(folder, 'nsswitch.conf');
   const emptyFolder = join(folder, 'no-nscd');
   writeFileSync(sources, 'hosts: files\n');
@@ -28,7 +28,7 @@ export const makeNameMounts = (folder: string): Mount[] => {
 };
 
 /** The hosts file of one network namespace. */
-export const hostsMount = (file: string, lines: readonly string[]): Mount => {
+export const hostsMount = (file: string, lines: readonly string[]): FileMount => {
   writeFileSync(file, `${lines.join('\n')}\n`);
   return { from: file, at: '/etc/hosts' };
 };

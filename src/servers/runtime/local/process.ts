@@ -11,7 +11,7 @@ import { kill } from '../process-table.ts';
 import { findProgram, programFolders } from '../programs.ts';
 import type { ProcessState } from '../runtime.ts';
 import { endServersIn, LOG_DESCRIPTOR, serversIn } from './leftovers.ts';
-import type { Mount } from './name-files.ts';
+import type { FileMount } from './name-files.ts';
 
 export interface LocalProcessOptions {
   readonly name: string;
@@ -20,7 +20,7 @@ export interface LocalProcessOptions {
   /** Holds the process' working folder and its log. */
   readonly folder: string;
   /** Files that replace those of this machine. */
-  readonly mounts: readonly Mount[];
+  readonly mounts: readonly FileMount[];
   /** It gets no mounts, and no user namespace: in one it could neither drop nor gain privileges. */
   readonly userCommand?: ServicePlan['userCommand'];
   readonly kept: boolean;

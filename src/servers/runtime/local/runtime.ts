@@ -16,7 +16,7 @@ import { KEPT_FILE } from '../runtime.ts';
 import { makeTempFolder } from '../temp-folder.ts';
 import { removeFolder } from './leftovers.ts';
 import { LoopbackNetwork } from './loopback.ts';
-import { hostsMount, type Mount, makeNameMounts } from './name-files.ts';
+import { type FileMount, hostsMount, makeNameMounts } from './name-files.ts';
 import { LocalProcess } from './process.ts';
 import { Throttle } from './throttle.ts';
 
@@ -25,7 +25,7 @@ const STOP_LIMIT: Millis = 10_000;
 
 interface LocalNamespace {
   readonly address: string;
-  readonly mounts: readonly Mount[];
+  readonly mounts: readonly FileMount[];
 }
 
 const fill = (text: string, address: string, folder = ''): string =>

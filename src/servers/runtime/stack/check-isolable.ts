@@ -1,6 +1,6 @@
 /** Refuses services whose copy cannot be kept inside the run, or could not run beside the user's own stack. */
 import { UsageError } from '../../../model/errors.ts';
-import { kindAt, pathOf } from './host-paths.ts';
+import { kindAt, unescapedPath } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
 import { unsafeSettingOf } from './service-keys.ts';
 
@@ -29,7 +29,7 @@ const mountObstacle = ({ type, source = '', target }: Mount): string | undefined
   if (['volume', 'tmpfs', 'image'].includes(type)) return undefined;
   if (type !== 'bind') return `has a mount of type ${type} at ${target}, ${CANNOT_ISOLATE}`;
   const kind = kindAt(source);
-  return ['file', 'folder', 'missing'].includes(kind) ? undefined : `mounts the ${kind} ${pathOf(source)}, ${CANNOT_ISOLATE}`;
+  return ['file', 'folder', 'missing'].includes(kind) ? undefined : `mounts the ${kind} ${unescapedPath(source)}, ${CANNOT_ISOLATE}`;
 };
 
 /** Compose mounts these files read-only, which protects a regular file and nothing else. */
@@ -38,7 +38,7 @@ const fileObstacles = (project: Project, service: Service): string[] =>
     (service[key] ?? []).flatMap(({ source }) => {
       const file = project[key]?.[source]?.file;
       const isSafe = file === undefined || ['file', 'missing'].includes(kindAt(file));
-      return isSafe ? [] : `has the ${kindAt(file)} ${pathOf(file)} among its ${key}, ${CANNOT_ISOLATE}`;
+      return isSafe ? [] : `has the ${kindAt(file)} ${unescapedPath(file)} among its ${key}, ${CANNOT_ISOLATE}`;
     }),
   );
 

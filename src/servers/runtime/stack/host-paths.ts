@@ -2,7 +2,7 @@
 import { readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 
 /** Compose writes a literal `$` as `$$`. */
-export const pathOf = (written: string): string => written.replaceAll('$$', '$');
+export const unescapedPath = (written: string): string => written.replaceAll('$$', '$');
 
 /** Every container has these devices anyway. */
 const COMMON_DEVICE = /^\/dev\/(null|zero|u?random)$/;
@@ -10,7 +10,7 @@ const KERNEL_PATH = /^\/((proc|sys)(\/|$)|dev$|$)/;
 
 export const statOf = (written: string): Stats | undefined => {
   try {
-    return statSync(pathOf(written));
+    return statSync(unescapedPath(written));
   } catch {
     return undefined;
   }
@@ -22,7 +22,7 @@ export const kindAt = (written: string): 'file' | 'folder' | 'missing' | 'socket
   if (!stats) return 'missing';
   if (stats.isSocket()) return 'socket';
   if (stats.isFIFO()) return 'pipe';
-  const path = realpathSync(pathOf(written));
+  const path = realpathSync(unescapedPath(written));
   if (KERNEL_PATH.test(path)) return 'system path';
   if (stats.isDirectory()) return 'folder';
   return stats.isFile() || COMMON_DEVICE.test(path) ? 'file' : 'device';
@@ -30,7 +30,7 @@ export const kindAt = (written: string): 'file' | 'folder' | 'missing' | 'socket
 
 export const hasReadableFiles = (written: string): boolean => {
   try {
-    return readdirSync(pathOf(written)).some((name) => !name.startsWith('.'));
+    return readdirSync(unescapedPath(written)).some((name) => !name.startsWith('.'));
   } catch {
     return false; // it is missing, or belongs to the user of a server
   }

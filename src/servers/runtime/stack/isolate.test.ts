@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { diskOf } from './disk.ts';
-import { isolate } from './isolate.ts';
+import { isolateStack } from './isolate.ts';
 import { after, projectOf } from './stack.fixture.ts';
 import { chooseStack } from './stack.ts';
 
 const OPTIONS = { run: 'run', labels: { ours: 'yes' }, idleImage: 'idle' };
-const isolatedStack = (services: object) => isolate(chooseStack(projectOf(services), ['db']), OPTIONS);
+const isolatedStack = (services: object) => isolateStack(chooseStack(projectOf(services), ['db']), OPTIONS);
 const isolated = (services: object) => isolatedStack(services).file;
 const volume = (source: string, read_only = false) => ({ type: 'volume', source, target: `/${source}`, read_only });
 
@@ -106,7 +106,7 @@ it('empties only the volumes that are written by one server', () => {
       init: { volumes: [volume('data')] },
     });
     const stack = chooseStack(project, ['db', 'peer']);
-    return diskOf(stack, isolate(stack, OPTIONS).file, 'db');
+    return diskOf(stack, isolateStack(stack, OPTIONS).file, 'db');
   };
   expect(diskWith(volume('keys', true))).toEqual({ volumes: ['data'], setups: ['init'] });
   expect(() => diskWith(volume('keys'))).toThrow('shares a writable volume with peer');

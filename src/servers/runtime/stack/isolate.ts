@@ -42,7 +42,7 @@ export const volumeName = (run: string, volume: string): string => `${run}_${vol
 const withKeys = (settings: Settings, isKept: (key: string) => boolean): Settings =>
   Object.fromEntries(Object.entries(settings).filter(([key]) => isKept(key)));
 
-export const isolate = (stack: Stack, { run, labels, idleImage }: IsolateOptions): IsolatedStack => {
+export const isolateStack = (stack: Stack, { run, labels, idleImage }: IsolateOptions): IsolatedStack => {
   const { project, servers } = stack;
   const started = servicesOf(stack);
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { hasReadableFiles, kindAt, pathOf, statOf } from './host-paths.ts';
+import { hasReadableFiles, kindAt, statOf, unescapedPath } from './host-paths.ts';
 import type { Mount, Service } from './project.ts';
 import { type Stack, servicesOf } from './stack.ts';
 
@@ -50,7 +50,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     const isShared = stack.servers.some((server) => server.name === name) && !othersThatMount(source).every(isSetup);
     return {
       volumes: [{ type: 'volume', source: volume, target, read_only: read_only || isShared, volume: { nocopy: true } }],
-      copies: [{ source: pathOf(source), volume }],
+      copies: [{ source: unescapedPath(source), volume }],
     };
   };
 
@@ -69,7 +69,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     // Under SELinux a mount would need a new label on the user's file. A private one (`Z`) would lock the user's own container out.
     const needsCopy = !read_only || bind?.selinux !== undefined;
     if (needsCopy && stats?.isFile() && stats.size <= LARGEST_COPIED_FILE && canHoldFile(target))
-      return { volumes: [], copies: [{ source: pathOf(source), target: pathOf(target) }] };
+      return { volumes: [], copies: [{ source: unescapedPath(source), target: unescapedPath(target) }] };
     const options = { create_host_path: false, ...(bind?.selinux === 'z' && { selinux: 'z' }) };
     return { volumes: [{ type: 'bind', source, target, read_only: true, bind: options }], copies: [] };
   };

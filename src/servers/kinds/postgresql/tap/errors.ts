@@ -4,7 +4,7 @@
  */
 import { POSTGRES_ERRORS, type PostgresError } from '../../../../model/trap.ts';
 import type { Reply } from '../../../links/tap/protocol.ts';
-import type { Statement } from './statement.ts';
+import type { SqlStatement } from './statement.ts';
 import { encode } from './wire.ts';
 
 /** As ReadyForQuery reports it. */
@@ -39,7 +39,7 @@ export const errorReply = (code: string): Reply => ({
 });
 
 interface ProvokedError {
-  readonly fits: (statement: Statement, hasUsedTable: boolean) => boolean;
+  readonly fits: (statement: SqlStatement, hasUsedTable: boolean) => boolean;
   /** Absent: the server's own error is the right one. */
   readonly report?: readonly [code: string, message: string];
 }
@@ -61,7 +61,7 @@ const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
 };
 
 /** `hasUsedTable`: in the open transaction. Without a table, that cannot conflict with another one. */
-export const errorsFor = (statement: Statement, state: TransactionState, hasUsedTable = state === 'open'): PostgresError[] =>
+export const errorsFor = (statement: SqlStatement, state: TransactionState, hasUsedTable = state === 'open'): PostgresError[] =>
   state === 'failed' ? [] : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
 
 /** No portal or statement has this name. */
@@ -84,7 +84,7 @@ export interface Substitute {
   errorFor(code: string): Buffer | undefined;
 }
 
-export const substituteFor = ({ sql, commits, kind }: Statement, error: PostgresError, isSimple: boolean): Substitute => {
+export const substituteFor = ({ sql, commits, kind }: SqlStatement, error: PostgresError, isSimple: boolean): Substitute => {
   const { report } = ERRORS[error];
   const errorFor = (code: string): Buffer | undefined =>
     report && code === NO_SUCH_PORTAL ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`) : undefined;

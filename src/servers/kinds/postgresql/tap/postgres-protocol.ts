@@ -7,14 +7,14 @@ import type { PostgresError } from '../../../../model/trap.ts';
 import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 import { errorReply, errorsFor, type Substitute, substituteFor, type TransactionState } from './errors.ts';
-import { MARK, type SentStatement, type Session, type Sessions } from './sessions.ts';
-import { protocolStep, type Statement, shortened } from './statement.ts';
+import { MARK, type SentStatement, type Sessions, type TappedSession } from './sessions.ts';
+import { protocolStep, type SqlStatement, shortenedSql } from './statement.ts';
 import { booleanIn, HEADER, MessageBuffer, reportIn, stringsOf, typeOf } from './wire.ts';
 
 export interface ProtocolOptions {
   readonly sessions: Sessions;
-  readonly describe: (sql: string) => Statement;
-  readonly topicOf: (statement: Statement) => Topic;
+  readonly describe: (sql: string) => SqlStatement;
+  readonly topicOf: (statement: SqlStatement) => Topic;
   /** The shapes whose errors the history has. */
   readonly listed: Set<string>;
 }
@@ -39,8 +39,8 @@ const [CANCEL_CODE, SSL_CODE, GSS_CODE] = [80_877_102, 80_877_103, 80_877_104];
 const PREPARE = 'prepare';
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
-const DISCONNECT: Statement = { ...protocolStep('disconnect'), mayRelease: true };
-const UNKNOWN: Statement = { ...protocolStep('call', 'call a function or a cursor'), kind: 'work' };
+const DISCONNECT: SqlStatement = { ...protocolStep('disconnect'), mayRelease: true };
+const UNKNOWN: SqlStatement = { ...protocolStep('call', 'call a function or a cursor'), kind: 'work' };
 const STATES: Readonly<Record<string, TransactionState>> = { I: 'idle', T: 'open', E: 'failed' };
 const NAMES_REMEMBERED = 5_000;
 
@@ -49,18 +49,18 @@ const sizeOf = (messages: readonly Buffer[]): number => messages.reduce((sum, { 
 export class PostgresProtocol implements Protocol {
   readonly #context: ConnectionContext;
   readonly #options: ProtocolOptions;
-  readonly #session: Session;
+  readonly #session: TappedSession;
   readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
   /** Messages that are read, and wait for the rest of their request or reply. */
   readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
-  readonly #prepared = new RecentMap<string, Statement>(NAMES_REMEMBERED);
-  readonly #portals = new RecentMap<string, Statement>(NAMES_REMEMBERED);
+  readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
+  readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Request, Pending>();
   /** The request among the client's waiting messages. */
   #request: Request | undefined;
   /** The statement among them that is parsed, and not executed. */
-  #parsed: Statement | undefined;
+  #parsed: SqlStatement | undefined;
   #hasStarted = false;
   #asksForEncryption = false;
   #state: TransactionState = 'idle';
@@ -130,7 +130,7 @@ export class PostgresProtocol implements Protocol {
     return !'PBDEC'.includes(type);
   }
 
-  #begin(statement: Statement, endsWhenReady: boolean, message?: Buffer): void {
+  #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
     const { sql, shape, commits, unlocks, mayRelease } = statement;
     const [id, offset] = [this.#context.newId(), sizeOf(this.#output.client)];
     const pending: Pending = { by: this.#context.by, request: id, statement, message, offset, endsWhenReady, tags: [] };
@@ -143,7 +143,7 @@ export class PostgresProtocol implements Protocol {
     this.#request = {
       id,
       topic,
-      text: shortened(sql) || shape,
+      text: shortenedSql(sql) || shape,
       shape,
       ...(isNew && { errors: errorsFor(statement, 'open') }),
       ...(commits && { commits }),

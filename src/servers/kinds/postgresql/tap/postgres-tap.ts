@@ -6,12 +6,12 @@ import { RecentMap } from '../../../links/tap/recent-map.ts';
 import { PostgresProtocol } from './postgres-protocol.ts';
 import { ServerWatch } from './server-watch.ts';
 import { Sessions } from './sessions.ts';
-import { describeStatement, type Statement } from './statement.ts';
+import { describeStatement, type SqlStatement } from './statement.ts';
 
 const STATEMENTS_REMEMBERED = 500;
 
 /** A statement may belong to the lock unless it only names other tables. */
-const topicAmong = (locks: readonly LockName[]): ((statement: Statement) => Topic) => {
+const topicAmong = (locks: readonly LockName[]): ((statement: SqlStatement) => Topic) => {
   const words = locks.flatMap((lock) => ('table' in lock ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase() : ['advisory', 'pg_locks']));
   return ({ kind, namesTable, sql }) => {
     if (kind === 'ping') return 'heartbeat';
@@ -43,8 +43,8 @@ export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) =>
     await Promise.all(watches.map(({ attached }) => attached));
   };
   let reopened = Promise.resolve();
-  const statements = new RecentMap<string, Statement>(STATEMENTS_REMEMBERED);
-  const describe = (sql: string): Statement => {
+  const statements = new RecentMap<string, SqlStatement>(STATEMENTS_REMEMBERED);
+  const describe = (sql: string): SqlStatement => {
     const statement = statements.get(sql) ?? describeStatement(sql);
     statements.set(sql, statement);
     return statement;

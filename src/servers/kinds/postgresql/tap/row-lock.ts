@@ -6,7 +6,7 @@ import type { StoredFields } from '../../../../history/stored-lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../../model/time.ts';
 import { readLockRow } from '../lock-row.ts';
 import { quoted } from '../schema.ts';
-import { fieldsSql, idSql, NOW_SQL, type Table, timeIn } from '../tables.ts';
+import { fieldsSql, idSql, NOW_SQL, type Table, timeColumnOf } from '../tables.ts';
 import type { FollowerContext, Look } from './follower.ts';
 import { type Author, RowChanges, type RowVersion } from './row-changes.ts';
 import { MARK, type Sessions } from './sessions.ts';
@@ -35,7 +35,7 @@ const CLOCK_INTERVAL: Millis = 20;
 const isRowSql = ({ table, id }: WatchedRow, row: string): string => `${idSql(table, row)} = ${quoted(id)}`;
 
 const rowSql = ({ table, column }: WatchedRow, row: string): string =>
-  `jsonb_build_object('fields', ${fieldsSql(row)}, 'end', ${column === undefined ? "'Infinity'" : (timeIn(table, column, row)?.sql ?? 'null')})`;
+  `jsonb_build_object('fields', ${fieldsSql(row)}, 'end', ${column === undefined ? "'Infinity'" : (timeColumnOf(table, column, row)?.sql ?? 'null')})`;
 
 /** No error may reach the user's statement, such as that of a payload over 8,000 bytes. An empty payload says that a change is missing. */
 const triggerSql = (row: WatchedRow, name: string): string => {

@@ -2,7 +2,7 @@
 import { ADVISORY_ID, IS_ADVISORY, IS_TRANSACTION } from '../foreign-locks.ts';
 import { idSql, type Table } from '../tables.ts';
 import type { FollowerContext, LockChange, Look } from './follower.ts';
-import type { SentStatement, Session } from './sessions.ts';
+import type { SentStatement, TappedSession } from './sessions.ts';
 
 interface Holder {
   readonly pid: number;
@@ -20,13 +20,13 @@ order by transactionid::text = $2 desc limit 1`;
 
 const mayHaveLocked = ({ statement, reply }: SentStatement): boolean => statement.kind === 'work' && !statement.unlocks && !reply?.refused;
 
-const grantTo = (session: Session | undefined): LockChange => {
+const grantTo = (session: TappedSession | undefined): LockChange => {
   const sent = session?.unsettled.findLast(mayHaveLocked);
   return { what: 'created', ephemeral: true, ...(session && { by: session.by }), ...(sent && { request: sent.request }) };
 };
 
 /** Without a statement that can have released it, the server has ended the session or aborted the transaction. */
-const endIn = (session: Session | undefined): LockChange => {
+const endIn = (session: TappedSession | undefined): LockChange => {
   const statements = session?.unsettled.some(({ reply }) => reply?.error) ? [] : (session?.unsettled ?? []);
   const sent = statements.find(({ statement }) => statement.mayRelease);
   if (sent) return { what: 'deleted', by: sent.by, request: sent.request };

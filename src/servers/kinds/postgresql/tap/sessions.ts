@@ -1,17 +1,17 @@
 /** What the connections of one server tell its watch, so that a change can be traced to its statement. */
 import type { Reply } from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
-import type { Statement } from './statement.ts';
+import type { SqlStatement } from './statement.ts';
 
 /** A statement that has left the tap. */
 export interface SentStatement {
   readonly by: string;
   readonly request: number;
-  readonly statement: Statement;
+  readonly statement: SqlStatement;
   reply?: Reply;
 }
 
-export interface Session {
+export interface TappedSession {
   readonly by: string;
   /** Its statements whose effects the watch may not have seen yet, the oldest first. */
   unsettled: SentStatement[];
@@ -29,10 +29,10 @@ const REMEMBERED = 1_000;
 
 export class Sessions {
   /** By the process id of their backends. PgBouncer invents these ids. */
-  readonly byBackend = new RecentMap<number, Session>(REMEMBERED);
+  readonly byBackend = new RecentMap<number, TappedSession>(REMEMBERED);
   readonly byMark = new RecentMap<string, SentStatement>(REMEMBERED);
   /** The sessions with unsettled statements. */
-  readonly active = new Set<Session>();
+  readonly active = new Set<TappedSession>();
   /** Called when there is something new to look at. */
   onNews: () => void = () => {};
   #awaitsLooks = false;
@@ -43,16 +43,16 @@ export class Sessions {
     if (!isOn) this.settle(this.answered());
   }
 
-  mustWait({ unsettled }: Session): boolean {
+  mustWait({ unsettled }: TappedSession): boolean {
     return unsettled.some(({ reply }) => reply);
   }
 
-  sent(session: Session, statement: SentStatement): void {
+  sent(session: TappedSession, statement: SentStatement): void {
     session.unsettled.push(statement);
     this.active.add(session);
   }
 
-  replied(session: Session, sent: SentStatement, reply: Reply): void {
+  replied(session: TappedSession, sent: SentStatement, reply: Reply): void {
     sent.reply = reply;
     if (this.#awaitsLooks && (session.isHolder || sent.statement.kind === 'work')) this.onNews();
     else this.#forget(session, (other) => other === sent);
@@ -64,7 +64,7 @@ export class Sessions {
   }
 
   /** A statement without a reply may still run. */
-  closed(session: Session): void {
+  closed(session: TappedSession): void {
     session.isClosed = true;
     if (session.isHolder) this.onNews();
     if (!session.unsettled.some(({ statement }) => statement.kind === 'work')) this.active.delete(session);
@@ -82,7 +82,7 @@ export class Sessions {
     }
   }
 
-  #forget(session: Session, isSettled: (sent: SentStatement) => boolean): void {
+  #forget(session: TappedSession, isSettled: (sent: SentStatement) => boolean): void {
     session.unsettled = session.unsettled.filter((sent) => !isSettled(sent));
     if (session.unsettled.length === 0) this.active.delete(session);
   }

@@ -1,7 +1,7 @@
 /** Describes SQL without its values. Its traits choose the faults that fit it, and no verdict rests on them alone. */
 import { createHash } from 'node:crypto';
 
-export interface Statement {
+export interface SqlStatement {
   /** Without comments, and with `?` for each literal. */
   readonly sql: string;
   /** `UPDATE leases 3f2a1b`. */
@@ -76,7 +76,7 @@ const PING = /^(?:select \?(?: as \S+)?)?$/;
 const TABLE = /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
 const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
 
-const kindOf = (part: string): Statement['kind'] => {
+const kindOf = (part: string): SqlStatement['kind'] => {
   if (CONTROL.test(part)) return 'control';
   if (SETUP.test(part)) return 'setup';
   return PING.test(part) ? 'ping' : 'work';
@@ -90,7 +90,7 @@ const digestOf = (sql: string): string =>
     .slice(0, 6);
 
 /** A simple query may have several statements. It is named after the first that does work. */
-export const describeStatement = (source: string): Statement => {
+export const describeStatement = (source: string): SqlStatement => {
   const sql = withoutValues(source);
   // The traits show no text, so they may come from the hidden part too.
   const isShown = (word: string | undefined): boolean => word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
@@ -115,10 +115,10 @@ export const describeStatement = (source: string): Statement => {
 };
 
 /** A step of the protocol that runs no SQL. */
-export const protocolStep = (shape: string, sql = shape): Statement => ({ ...describeStatement(''), kind: 'setup', shape, sql });
+export const protocolStep = (shape: string, sql = shape): SqlStatement => ({ ...describeStatement(''), kind: 'setup', shape, sql });
 
 const [HEAD, TAIL] = [56, 100];
 
 /** The condition of a statement is at its end, so a long one loses its middle. */
-export const shortened = (sql: string): string =>
+export const shortenedSql = (sql: string): string =>
   sql.length > HEAD + TAIL + 3 ? `${sql.slice(0, HEAD).replace(/ \S*$/, '')} … ${sql.slice(-TAIL).replace(/^\S* /, '')}` : sql;

@@ -15,7 +15,7 @@ export interface Command extends Pick<Request, 'topic' | 'text' | 'shape'> {
   /** In upper case, with its subcommand: `SET`, `CLIENT REPLY`. */
   readonly name: string;
   readonly hasKeys: boolean;
-  /** Those of its keys and channels that concern the lock. */
+  /** The keys and channels that concern the lock. */
   readonly keys: readonly string[];
   readonly listens: boolean;
   readonly disclosure: Disclosure;

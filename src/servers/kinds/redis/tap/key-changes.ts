@@ -5,11 +5,11 @@ import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import { describeCommand } from './describe-command.ts';
 import type { MonitorLine } from './monitor-line.ts';
-import type { SentRequest } from './senders.ts';
-import type { Snapshot } from './snapshot.ts';
-import { type EntryChange, StoredKey, scoreOf } from './stored-key.ts';
+import type { SentCommand } from './senders.ts';
+import type { KeySample } from './snapshot.ts';
+import { type EntryChange, scoreOf, TrackedKey } from './stored-key.ts';
 
-export interface KeyEvent {
+export interface KeyspaceEvent {
   readonly db: string;
   readonly key: string;
   readonly event: string;
@@ -17,15 +17,15 @@ export interface KeyEvent {
 
 interface Cause {
   readonly line: MonitorLine;
-  readonly sent: SentRequest | undefined;
+  readonly sent: SentCommand | undefined;
 }
 
 export interface KeyChangesOptions {
   readonly keys: LockKeys;
   /** Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its commands. */
   readonly eventsComeFirst: boolean;
-  readonly identify: (line: MonitorLine) => SentRequest | undefined;
-  readonly onChange: (change: Omit<ChangeLine, 'node' | 'replicated'>, sent: SentRequest | undefined) => void;
+  readonly identify: (line: MonitorLine) => SentCommand | undefined;
+  readonly onChange: (change: Omit<ChangeLine, 'node' | 'replicated'>, sent: SentCommand | undefined) => void;
   /** The copy of a key could not follow an event, so a new snapshot is needed. */
   readonly onLost: () => void;
 }
@@ -34,24 +34,24 @@ const BY_SERVER = ['expired', 'hexpired', 'evicted'];
 const WRITE_WITHOUT_MEMORY = /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
 const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
 
-const writeOf = (name = ''): SentRequest['firstWrite'] =>
+const writeOf = (name = ''): SentCommand['firstWrite'] =>
   WRITE_WITHOUT_MEMORY.test(name) ? 'needs none' : WRITE_WITH_MEMORY.test(name) ? 'needs memory' : undefined;
 
 /** A push may wake a blocked client, whose pop has events and no line. */
-const explains = ({ words }: MonitorLine, { key, event }: KeyEvent): boolean =>
+const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolean =>
   !BY_SERVER.includes(event) && words.includes(key, 1) && !(/pop|^del$/.test(event) && /^(?:[LR]PUSH|ZADD)/i.test(words[0] ?? ''));
 
 export class KeyChanges {
   readonly #options: KeyChangesOptions;
   /** By database and key. */
-  readonly #stored = new Map<string, Map<string, StoredKey>>();
+  readonly #stored = new Map<string, Map<string, TrackedKey>>();
   /** The keys that the history has, and whether it has their values. An entry keeps its name there until its key is gone. */
-  readonly #reported = new WeakMap<StoredKey, boolean>();
-  #waiting: KeyEvent[] = [];
+  readonly #reported = new WeakMap<TrackedKey, boolean>();
+  #waiting: KeyspaceEvent[] = [];
   #latest: Cause | undefined;
   #now: Millis;
 
-  constructor({ at, keys }: Snapshot, options: KeyChangesOptions) {
+  constructor({ at, keys }: KeySample, options: KeyChangesOptions) {
     this.#options = options;
     this.#now = at;
     for (const { db, key, type, ttl, entries } of keys) {
@@ -73,9 +73,9 @@ export class KeyChanges {
     }
   }
 
-  #storedKey(db: string, key: string): StoredKey {
-    const keys = this.#stored.get(db) ?? new Map<string, StoredKey>();
-    const stored = keys.get(key) ?? new StoredKey();
+  #storedKey(db: string, key: string): TrackedKey {
+    const keys = this.#stored.get(db) ?? new Map<string, TrackedKey>();
+    const stored = keys.get(key) ?? new TrackedKey();
     this.#stored.set(db, keys.set(key, stored));
     return stored;
   }
@@ -92,14 +92,14 @@ export class KeyChanges {
       if (name === 'FLUSHALL' || db === line.db) for (const [key, stored] of keys) this.#report(db, key, stored.remove('dropped'), cause);
   }
 
-  onEvent(event: KeyEvent): void {
+  onEvent(event: KeyspaceEvent): void {
     if (!this.#options.keys.has(event.key)) return;
     const waits = this.#options.eventsComeFirst && (this.#waiting.length > 0 || !BY_SERVER.includes(event.event));
     if (waits) this.#waiting.push(event);
     else this.#apply(event, this.#latest);
   }
 
-  #apply(event: KeyEvent, candidate: Cause | undefined): void {
+  #apply(event: KeyspaceEvent, candidate: Cause | undefined): void {
     const { db, key } = event;
     const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
     const { keys, onLost } = this.#options;

@@ -19,7 +19,7 @@ const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 
 /** Gives a line's head as `text`, and its words as `items`. It cuts a long word where `RespReader` does, so that the line equals its request. */
 export class MonitorReader implements StatusReader {
-  readonly #kept = Buffer.allocUnsafe(LONGEST_SCRIPT);
+  readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
   #length = 0;
   #room = LONGEST_SCRIPT;
   #place: 'head' | 'word' | 'escape' | 'first digit' | 'second digit' | 'between words' = 'head';
@@ -30,7 +30,7 @@ export class MonitorReader implements StatusReader {
   add(bytes: Buffer): void {
     for (let at = 0; at < bytes.length; at += 1) {
       const byte = this.#decode(bytes[at] as number);
-      if (byte !== undefined && this.#length < this.#room) this.#kept[this.#length++] = byte;
+      if (byte !== undefined && this.#length < this.#room) this.#word[this.#length++] = byte;
     }
   }
 
@@ -58,7 +58,7 @@ export class MonitorReader implements StatusReader {
   }
 
   #takeText(): string {
-    const text = textBetween(this.#kept, 0, this.#length);
+    const text = textBetween(this.#word, 0, this.#length);
     this.#length = 0;
     return text;
   }

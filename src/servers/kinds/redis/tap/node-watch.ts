@@ -10,7 +10,7 @@ import { AdminConnection } from './admin-connection.ts';
 import { KeyChanges } from './key-changes.ts';
 import { type MonitorLine, monitorLineOf } from './monitor-line.ts';
 import { encodeCommand, isError, type RespValue, textsOf } from './resp-reader.ts';
-import { Senders, type SentRequest } from './senders.ts';
+import { Senders, type SentCommand } from './senders.ts';
 import { parseSnapshot, snapshotCommand } from './snapshot.ts';
 
 const RETRY: Millis = 25;
@@ -24,7 +24,7 @@ export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
   readonly node: string;
   readonly address: Address;
   readonly mayReplicate: boolean;
-  readonly onEffect: (sent: SentRequest, change: Pick<ChangeLine, 'what'>) => void;
+  readonly onEffect: (sent: SentCommand, change: Pick<ChangeLine, 'what'>) => void;
 }
 
 /** The primary's stream that a replica follows. Undefined for a primary, and while the replica's link is down. */

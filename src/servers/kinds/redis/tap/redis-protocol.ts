@@ -18,7 +18,7 @@ import {
 import { describePush, describeReply, describeResults, errorCodeOf, errorFacts, replyFacts } from './describe-reply.ts';
 import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
 import type { Sampler } from './sampler.ts';
-import type { Sender, Senders, SentRequest } from './senders.ts';
+import type { Sender, Senders, SentCommand } from './senders.ts';
 import { Subscriptions } from './subscriptions.ts';
 
 const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
@@ -30,7 +30,7 @@ const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
 const REJECTIONS = /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
 /** After these, the server sends a stream that answers no request. */
 const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
-/** Of a reply. The history shows only the first, and those keys of an invalidation that concern the lock. */
+/** The parser keeps this many items of a reply. The history shows only the first, and the lock's keys in an invalidation. */
 const MOST_ITEMS = 1_000;
 
 /** What was seen of all requests of one shape. `creates`: it has created an entry, and its first write needs memory. */
@@ -55,7 +55,7 @@ export interface RedisProtocolOptions {
 
 interface AwaitedReply {
   readonly command: PlacedCommand;
-  readonly sent: SentRequest;
+  readonly sent: SentCommand;
   /** A subscription gets one reply for each channel. */
   confirmations: number;
   /** The server has its beginning already, so no error can take its place. */

@@ -9,14 +9,14 @@ const MOST_UNSEEN_REQUESTS = 10_000;
 /** The requests of a closed connection may still be under way, for example in a link that is down. */
 const MOST_CLOSED_CONNECTIONS = 1_000;
 
-export interface SentRequest {
+export interface SentCommand {
   readonly by: string;
   readonly request: Request;
   readonly words: readonly string[];
   /** It has a line in the history. */
   readonly isRecorded: boolean;
   isAnswered: boolean;
-  /** Of a script. Once it has written anything, Redis no longer refuses it for lack of memory. */
+  /** The first write of a script. Once it has written anything, Redis no longer refuses it for lack of memory. */
   firstWrite?: 'needs memory' | 'needs none' | undefined;
 }
 
@@ -26,23 +26,23 @@ export class Sender {
   /** As the server sees it. */
   address: string | undefined;
   /** The requests that MONITOR has not shown, oldest first. */
-  #unseen: SentRequest[] = [];
+  #unseen: SentCommand[] = [];
 
   constructor(connection: number) {
     this.marker = `${MARKER}${connection}`;
   }
 
-  add(sent: SentRequest): void {
+  add(sent: SentCommand): void {
     if (this.#unseen.push(sent) > MOST_UNSEEN_REQUESTS) this.#unseen.shift();
   }
 
   /** Forgets requests that MONITOR will not show, so that a later repetition is not taken for them. */
-  forget(isGone: (sent: SentRequest) => boolean): void {
+  forget(isGone: (sent: SentCommand) => boolean): void {
     this.#unseen = this.#unseen.filter((sent) => !isGone(sent));
   }
 
   /** Redis runs a connection's commands in order, so MONITOR has skipped all before this one. */
-  take(words: readonly string[]): SentRequest | undefined {
+  take(words: readonly string[]): SentCommand | undefined {
     const at = this.#unseen.findIndex(
       (sent) => sent.words.length === words.length && sent.words.every((word, index) => word === words[index]),
     );
@@ -77,7 +77,7 @@ export class Senders {
   }
 
   /** Must see every line of MONITOR that is not a script's. Undefined if no contender is known to have sent it. */
-  identify(address: string, words: readonly string[]): SentRequest | undefined {
+  identify(address: string, words: readonly string[]): SentCommand | undefined {
     const marked = words[0] === 'ECHO' ? this.#byMarker.get(words[1] ?? '') : undefined;
     if (!marked) return this.#byAddress.get(address)?.take(words);
     marked.address = address;

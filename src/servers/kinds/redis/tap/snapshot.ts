@@ -13,7 +13,7 @@ interface SnapshotKey {
   readonly entries: readonly (readonly [name: EntryName, content: string | undefined, ttl?: Millis | undefined])[];
 }
 
-export interface Snapshot {
+export interface KeySample {
   /** The server's wall clock. */
   readonly at: Millis;
   /** The section `replication` of INFO. */
@@ -60,7 +60,7 @@ const entriesOf = (type: string, content: readonly string[], ttls: readonly stri
   return content.flatMap((name, index) => (index % 2 === 0 ? [[name, content[index + 1], ttlOf(ttls[index / 2])] as const] : []));
 };
 
-export const parseSnapshot = ({ items: [time, replication, found] = [] }: RespValue): Snapshot => {
+export const parseSnapshot = ({ items: [time, replication, found] = [] }: RespValue): KeySample => {
   const [seconds, micros] = textsOf(time);
   const keys = (found?.items ?? []).map((item): SnapshotKey => {
     const [db = '', key = '', type = '', ttl] = textsOf(item);

@@ -20,7 +20,7 @@ interface Entry {
   /** Absent for a member, and where the value is not followed. */
   readonly value?: string | undefined;
   readonly score?: number;
-  /** Of a field with its own expiry, by the server's wall clock. */
+  /** The expiry of a field that has its own, by the server's wall clock. */
   readonly deadline?: Millis | undefined;
 }
 
@@ -58,7 +58,7 @@ const deadlineIn = ({ words, at }: MonitorLine): Millis | undefined => {
   return (option.endsWith('AT') ? 0 : at) + Number(options[index + 1]) * (TIME_UNITS[option] ?? 1);
 };
 
-export class StoredKey {
+export class TrackedKey {
   readonly entries = new Map<EntryName, Entry>();
   /** By the server's wall clock. */
   deadline: Millis | undefined;
