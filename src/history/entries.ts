@@ -61,6 +61,12 @@ export const expiryOf = (entry: Entry): Nanos => {
   return ttl === undefined || entry.created.ephemeral ? NEVER : at + nanos(ttl);
 };
 
+/** A busy watch reports a write late, so its time to live may run out as early as this. */
+export const earliestExpiryOf = (entry: Entry): Nanos => {
+  const { at, earliestAt } = latestOf(entry);
+  return expiryOf(entry) - (at - earliestAt);
+};
+
 /** When the lease in its value ends. No server knows of that end. */
 export const storedEndOf = (entry: Entry): Nanos | undefined => {
   const { stored } = entry;

@@ -3,7 +3,7 @@
 import type { Begin } from '../model/event.ts';
 import { type Nanos, nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
-import { type Entries, type Entry, expiryOf, renewalsOf } from './entries.ts';
+import { type Entries, type Entry, earliestExpiryOf, expiryOf, renewalsOf } from './entries.ts';
 import type { Hold } from './grant.ts';
 import type { ServerState } from './server-state.ts';
 import { isStored, keysWith } from './snapshots.ts';
@@ -48,6 +48,10 @@ export interface WatchedLease {
   readonly renewals: readonly Nanos[];
 }
 
+/** An expiry that the server has reported is more exact than the time at which a write was seen. */
+const endOfLease = (entry: Entry): Nanos =>
+  entry.ended?.what === 'expired' && entry.to >= earliestExpiryOf(entry) ? Math.min(entry.to, expiryOf(entry)) : expiryOf(entry);
+
 /** Undefined if no watch saw the grant. */
 export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined => {
   const granted = grantedEntriesOf(hold, run);
@@ -59,7 +63,7 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
   });
   return {
     grantedAt: Math.min(...granted.map(({ from }) => from)),
-    end: Math.max(...granted.map(expiryOf)),
+    end: Math.max(...granted.map(endOfLease)),
     renewals: renewals.toSorted((one, other) => one - other),
   };
 };

@@ -1,6 +1,8 @@
 /** The check `data`: the user's invariants hold after calls in turn, after each trial, and after a scenario. */
 
+import { hasSucceeded, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Body, EventOf } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, CompleteCheckResult, Finding } from '../../model/verdict.ts';
@@ -16,6 +18,16 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
   lines: [line],
   counts: false,
 });
+
+/** The copies of a scenario wrote nothing from its first fault on, though they had before. Sound data then says nothing of that fault. */
+const hadRunDry = ({ begin, faults, traffic }: RunState): boolean => {
+  const [fault] = faults.all;
+  if (!fault || begin.data?.trials) return false;
+  const writes = begin.contenders
+    .flatMap((copy) => traffic.sentBy(copy, 0, NEVER))
+    .filter((one) => one.topic !== 'lock' && hasSucceeded(one) && ['write', 'unknown'].includes(useOf(one)));
+  return writes.length > 0 && writes.every(({ at }) => at < fault.injectAt);
+};
 
 export class DataCheck implements Checker {
   readonly name = 'data';
@@ -40,7 +52,7 @@ export class DataCheck implements Checker {
     const failures = this.#answers.filter(({ result }) => result !== 'holds');
     const findings = failures.map((answer) => this.#findingOf(answer, before));
     const asked = this.#answers.filter(({ after }) => after !== 'setup').length;
-    const isOpen = asked === 0 || findings.length > 0;
+    const isOpen = asked === 0 || findings.length > 0 || hadRunDry(this.#run);
     // A scenario has a verdict on its lock, whatever the invariants say.
     const open = this.#run.begin.data?.trials || failures.some(({ result }) => result === 'error') ? 'inconclusive' : 'info';
     return {

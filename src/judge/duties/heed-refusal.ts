@@ -2,33 +2,36 @@
 
 import type { Entry } from '../../history/entries.ts';
 import { renewalsOf, storesOf } from '../../history/entries.ts';
+import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { type Exchange, shapesOf } from '../../history/traffic.ts';
-import { type Turn, wasHeld } from '../../history/turns.ts';
+import { type HeldTurn, type Turn, wasHeld } from '../../history/turns.ts';
 import { namesKey } from '../../model/conversation.ts';
+import type { ProofLine } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import { plural, span } from '../../model/phrases.ts';
+import { list, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ASSUMED_LEASE, REACTION_TIME, ROUND_TRIP, timeToStepDown } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
-const silentRetake = ({ turn, change }: WatchedLoss, run: RunState): Accusation | undefined => {
+/** `loss`: the line of the proof that shows the key gone. */
+const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusation | undefined => {
   const { asker, key, exited } = turn;
-  const own = run.entries.ofTurn(turn, change.at, exited?.at ?? run.entries.end);
+  const own = run.entries.ofTurn(turn, loss.at, exited?.at ?? run.entries.end);
   const wasUsed = (entry: Entry, before: Nanos): boolean =>
     entry.owner !== turn.process &&
-    run.turns.ofOwner(entry, change.at, before).some(({ entered }) => entered && entered.at > change.at && entered.at < before);
+    run.turns.ofOwner(entry, loss.at, before).some(({ entered }) => entered && entered.at > loss.at && entered.at < before);
   const retaken = own.find(({ created, from }) => {
-    const isLater = created.line > change.line && (created.exchange?.at ?? 0) > turn.entered.at;
+    const isLater = created.line > loss.line && (created.exchange?.at ?? 0) > turn.entered.at;
     const hasQuorum = storesOf(own.filter((other) => other.from <= from + ROUND_TRIP && other.to > from)).size >= run.servers.grantsNeeded;
     // A lease that was seen extended after a rival's hold fails the run anyway, however soon the holder leaves.
     const followsRival =
-      (turn.extendedAt ?? 0) > change.at &&
+      (turn.extendedAt ?? 0) > loss.at &&
       exited?.how === 'done' &&
-      run.entries.ofKey(key, change.at, from).some((other) => wasUsed(other, from));
+      run.entries.ofKey(key, loss.at, from).some((other) => wasUsed(other, from));
     const reaction = followsRival ? 0 : REACTION_TIME;
     return isLater && !created.resumes && hasQuorum && workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction;
   });
@@ -40,7 +43,7 @@ const silentRetake = ({ turn, change }: WatchedLoss, run: RunState): Accusation 
     contenders: [asker],
     key,
     text: `${asker} had lost its key, set it again, and worked on as if it had held the lock throughout.`,
-    proof: [...enterLine(turn), changeLine(change), changeLine(retaken.created, 'and the key is back'), ...endLine(turn)],
+    proof: [...enterLine(turn), loss, changeLine(retaken.created, 'and the key is back'), ...endLine(turn)],
   };
 };
 
@@ -120,6 +123,12 @@ export function* heedRefusal(run: RunState, losses: readonly WatchedLoss[]): Gen
   const isRenewal = renewalTest(run);
   for (const loss of losses) {
     if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
-    yield silentRetake(loss, run) ?? ignoredRefusal(loss, isRenewal, run);
+    yield silentRetake(loss.turn, changeLine(loss.change), run) ?? ignoredRefusal(loss, isRenewal, run);
+  }
+  // A server that restarts without a key reports no change.
+  for (const hold of run.holds.all) {
+    const [turn, loss] = [run.turns.of(hold), lossOf(hold, run)];
+    if (loss?.how !== 'missing' || loss.promoted || turn.wasRefusedExtension) continue;
+    yield silentRetake(turn, { at: loss.at, line: loss.line, actor: list(loss.without), text: `${turn.key} is gone` }, run);
   }
 }

@@ -31,6 +31,18 @@ it('finds a key that is not named after the work, beside a status that is', () =
   expect(seen).toMatchObject({ lock: { keys: [['report', 'mutex']], acquires: ['SET NX'], tenure: 'work' }, lease: 1_000 });
 });
 
+it('finds a lock that a rival has once overwritten before the work began', () => {
+  const race = (talk: Copies) =>
+    talk
+      .create('c1', 'mutex')
+      .send('c2', 'SET', 'OK', { ...CREATED, what: 'overwritten', key: 'mutex' })
+      .wait(20)
+      .work('c1')
+      .remove('c2', 'mutex');
+  const seen = lockOf((talk, copy, round) => (round === 2 ? race(talk) : job(talk, copy, 'mutex')));
+  expect(seen?.name).toBe('mutex');
+});
+
 it('needs two holds', () => {
   expect(lockOf((talk, copy) => job(talk, copy, 'mutex'), ['c1'])).toBeUndefined();
 });

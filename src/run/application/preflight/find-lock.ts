@@ -105,6 +105,9 @@ const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunStat
     const key = commonKey ?? keys.get(hold.key);
     const before = held.filter((other) => (commonKey !== undefined || other.key === hold.key) && other.from < hold.from);
     if (key === undefined || agreeing.has(hold) || before.some((other) => other.key === hold.key && other.to > hold.from)) return [];
+    // In a race, a rival overwrites the holder's entry before its work begins.
+    const isRobbed = ({ owner, ended }: Entry): boolean => owner === hold.process && ended?.what === 'overwritten';
+    if (entries.ofKey(key, hold.from - BUSY_DELAY, hold.from).some(isRobbed)) return [{ contradicts: false }];
     const owners = entries.ofKey(key, hold.from).map(({ owner }) => owner);
     // The watch may have begun late, or anew.
     const isWatched = candidate.sightings.some(({ entry }) => entries.watchedSince(entry.node, hold.from) < hold.from);
