@@ -12,7 +12,7 @@ const schema = z.strictObject({
   kind: z.string(),
   /** A shell command, which runs in a copy of the folder. */
   install: z.string(),
-  /** What follows `redlock-chaos run`, as typed in a shell. */
+  /** What follows `redlock-chaos test`, as typed in a shell. */
   run: z.string(),
   /** The variable MISTAKE turns it on. It is found if `question` then fails. */
   mistake: z.strictObject({ what: z.string(), question: z.enum(QUESTION_IDS) }).optional(),
@@ -25,8 +25,10 @@ export const readApplications = (): Application[] =>
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => ({ name, ...schema.parse(parse(readFileSync(join(import.meta.dirname, name, 'application.yaml'), 'utf8'))) }));
 
-/** @returns the folder in which it runs */
-export const install = ({ name, install: command }: Application): string => {
+export const subjectOf = ({ name }: Application, hasMistake: boolean): string => (hasMistake ? `${name}+mistake` : name);
+
+/** @returns the folder in which it runs, and a digest of its sources */
+export const install = ({ name, install: command }: Application): { folder: string; digest: string } => {
   const [sources, folder] = [join(import.meta.dirname, name), join(CACHE, 'applications', name)];
   const files = readdirSync(sources, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const digest = digestOf(files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8')));
@@ -37,5 +39,5 @@ export const install = ({ name, install: command }: Application): string => {
     cpSync(sources, folder, { recursive: true });
     execFileSync('nice', ['-n', '15', 'sh', '-c', command], { cwd: folder, stdio: ['ignore', 'ignore', 2] });
   });
-  return folder;
+  return { folder, digest };
 };

@@ -1,20 +1,18 @@
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { readPage, withResults } from '../harness/markdown.ts';
+import { resultOf } from '../harness/results.fixture.ts';
+import { readResults, resultsAmong } from '../harness/results.ts';
 import { readApplications } from './applications.ts';
-import { answerInWords, renderPage } from './page.ts';
-import { answersIn, type Result, readResults } from './results.ts';
+import { renderResults } from './page.ts';
 
-const resultWith = (outcome?: string) =>
-  ({ answers: answersIn(outcome ? JSON.stringify({ questions: [{ id: 'failover', outcome }] }) : '') }) as Result;
-
-it('hides no scorecard that disagrees with the others, or is missing', () => {
-  expect(answerInWords(['limit', 'limit'].map(resultWith), 'failover')).toBe('limit');
-  expect(answerInWords(['limit', 'not-tested', 'limit', undefined].map(resultWith), 'failover')).toBe(
-    'limit (2), not tested (1), no scorecard (1)',
-  );
+it('keeps a planted mistake apart from its application', () => {
+  const results = [resultOf('bullmq+mistake', [], { answers: { 'long-work': 'not-tested' } })];
+  const page = renderResults(readApplications(), resultsAmong(results));
+  expect(page).toMatch(/\| BullMQ \S+ \| planted mistake[^|]*\| not tested \| no answer \|/);
+  expect(page).toMatch(/Not measured: .*BullMQ/);
 });
 
-it('shows the stored results', () => {
-  const page = renderPage(readApplications(), readResults(`${import.meta.dirname}/results.jsonl`));
-  expect(readFileSync(new URL('../../docs/applications.md', import.meta.url), 'utf8')).toBe(page);
+it('shows the stored results: else `npm run bench:applications -- --page-only`', () => {
+  const page = readPage('applications');
+  expect(page).toBe(withResults(page, renderResults(readApplications(), readResults(`${import.meta.dirname}/results.jsonl`))));
 });

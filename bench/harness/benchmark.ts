@@ -5,15 +5,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { Command as Program } from 'commander';
 import { wholeNumber } from '../../src/cli/options.ts';
 import { messageOf } from '../../src/model/errors.ts';
-import type { Worker } from './build-worker.ts';
-import { announcedIn, type Observation, observeHunt, observeRun, observeTest } from './observation.ts';
+import { digestOf } from './build-worker.ts';
+import { announcedIn, type Observation, observeTest } from './observation.ts';
 import { identifyBuild, invoke, ROOT } from './product.ts';
-import { type Command, type FindResult, type Result, readResults, storeResult } from './results.ts';
-import { serverArguments } from './servers.ts';
+import { type FindResult, type Result, readResults, storeResult } from './results.ts';
 
 export interface SharedFlags {
   readonly for: string;
-  readonly sweepOnly?: true;
   readonly parallel: number;
   readonly jobs?: number;
   readonly infra: string;
@@ -23,10 +21,10 @@ export interface SharedFlags {
   readonly out?: string;
 }
 
-export const programFor = (suite: string, timeLimit: string): Program =>
+export const programFor = (suite: string): Program =>
   new Program(`npm run bench:${suite} --`)
     .argument('[names...]', 'what to measure; default: everything')
-    .option('--for <time>', 'how long a test or a hunt lasts at most', timeLimit)
+    .option('--for <time>', 'how long a test lasts at most', '10m')
     .option('--parallel <n>', 'commands at once', wholeNumber('--parallel'), 1)
     .option('--jobs <n>', 'runs at once in each command', wholeNumber('--jobs'))
     .option('--infra <where>', 'where the servers run', 'local')
@@ -68,87 +66,61 @@ export const each = async <Item>(items: readonly Item[], parallel: number, work:
 
 export interface Measurement {
   readonly subject: string;
-  readonly command: Command;
-  readonly on: string;
-  readonly worker: Worker;
-  /** The words before the worker in its command. */
-  readonly launcher?: readonly string[];
-  readonly variants: readonly string[];
-  /** What the lock promises or needs, such as `--permits 2`. */
-  readonly lockOptions?: readonly string[];
-  readonly scenarios?: string | undefined;
-  /** A test ends once it has announced a bug with one of these causes. */
+  /** Its servers, its own options, and its program after `--`. */
+  readonly args: readonly string[];
+  /** Changes with the program's sources and packages. */
+  readonly digest: string;
+  /** Where the program must run. */
+  readonly cwd?: string;
+  /** The test ends once it has announced a bug with one of these causes. */
   readonly until?: readonly string[];
 }
 
 export class Benchmark {
-  readonly page: string;
-  /** Has the results, and the scenario files that the page cites. */
-  readonly folder: string;
+  readonly #file: string;
   readonly #runs: string;
   readonly #flags: SharedFlags;
 
   constructor(suite: string, flags: SharedFlags) {
-    const out = flags.out === undefined ? undefined : resolve(flags.out);
-    this.folder = out ? join(out, suite) : join(ROOT, 'bench', suite);
-    this.page = join(out ?? join(ROOT, 'docs'), `${suite}.md`);
-    this.#runs = out ? this.folder : join(ROOT, '.redlock-chaos', 'bench', suite);
+    this.#file = resolve(flags.out ?? join(ROOT, 'bench'), suite, 'results.jsonl');
+    this.#runs = resolve(flags.out ?? join(ROOT, '.redlock-chaos', 'bench'), suite);
     this.#flags = flags;
   }
 
   results(): FindResult {
-    return readResults(join(this.folder, 'results.jsonl'));
+    return readResults(this.#file);
   }
 
-  /** Where the command ran. */
-  runFolder({ subject, command }: Pick<Result, 'subject' | 'command'>): string {
-    return join(this.#runs, subject, command);
-  }
-
-  /** Reuses a stored result with the same options and worker, even from another build. */
-  async measure(measurement: Measurement): Promise<Result> {
-    const { subject, command, on, worker, variants, lockOptions = [], until = [], launcher = [] } = measurement;
-    const { again, parallel } = this.#flags;
-    const options = this.#optionsOf(measurement);
-    const stored = again ? undefined : this.results()(subject, command);
-    const before = stored && [stored.options, stored.on, stored.lockOptions ?? [], stored.worker];
-    if (stored && !stored.error && isDeepStrictEqual(before, [options, on, lockOptions, worker.digest])) return stored;
-    const [build, start] = [identifyBuild(), performance.now()];
+  /** Reuses a stored result with the same options and inputs, even from another build. */
+  async measure({ subject, args, digest, cwd, until = [] }: Measurement): Promise<Result> {
+    const { again, parallel, for: time, infra, jobs } = this.#flags;
+    const options = ['--for', time, '--seed', '1', '--infra', infra, ...(jobs === undefined ? [] : ['--jobs', String(jobs)])];
+    const inputs = digestOf([args, digest]);
+    const stored = again ? undefined : this.results()(subject);
+    if (stored && !stored.error && isDeepStrictEqual([stored.options, stored.inputs], [options, inputs])) return stored;
+    const [build, start, folder] = [identifyBuild(), performance.now(), join(this.#runs, subject)];
     const hasSeenEnough = (progress: string) => announcedIn(progress).some(({ cause }) => until.includes(cause));
-    const printed = await invoke({
-      args: [command, ...options, ...serverArguments(on), ...lockOptions, '--json', '--', ...launcher, worker.path, ...variants],
-      folder: this.runFolder(measurement),
+    const { stdout, stderr, exitCode } = await invoke({
+      args: ['test', ...options, '--json', ...args],
+      folder,
+      cwd: cwd ?? folder,
       hasSeenEnough,
       signal: interruption.signal,
     });
     const took = Math.round(performance.now() - start);
-    const method = { options, on, worker: worker.digest, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };
-    const result: Result = { subject, command, ...method, lockOptions, took, ...observe(command, printed, hasSeenEnough(printed.stderr)) };
-    storeResult(join(this.folder, 'results.jsonl'), result);
+    const method = { options, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };
+    const result: Result = { subject, ...method, inputs, took, exitCode, ...observe(stdout, stderr, hasSeenEnough(stderr)) };
+    storeResult(this.#file, result);
     const causes = [...new Set(result.finds.map(({ cause }) => cause))].join(', ') || 'no find';
-    console.log(`${subject}, ${command}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`);
+    console.log(`${subject}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`);
     return result;
-  }
-
-  #optionsOf({ command, scenarios }: Measurement): string[] {
-    const { for: time, sweepOnly, infra, jobs } = this.#flags;
-    const own = {
-      test: ['--for', time],
-      hunt: ['--for', time, ...(sweepOnly ? ['--only', 'single'] : [])],
-      run: scenarios === undefined ? [] : [scenarios],
-    }[command];
-    return [...own, '--seed', '1', '--infra', infra, ...(jobs === undefined ? [] : ['--jobs', String(jobs)])];
   }
 }
 
-const observe = (
-  command: Command,
-  { stdout, stderr }: { stdout: string; stderr: string },
-  wasStopped: boolean,
-): Observation & Pick<Result, 'error'> => {
+const observe = (stdout: string, stderr: string, wasStopped: boolean): Observation & Pick<Result, 'error'> => {
   if (stdout === '') return { finds: [], error: stderr.trim().split('\n').slice(-3).join(' ') };
   try {
-    return { test: observeTest, run: observeRun, hunt: observeHunt }[command](JSON.parse(stdout), stderr, wasStopped);
+    return observeTest(JSON.parse(stdout), stderr, wasStopped);
   } catch (error) {
     return { finds: [], error: messageOf(error) };
   }

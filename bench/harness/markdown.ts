@@ -1,20 +1,43 @@
-/** The parts of Markdown that both pages use. */
-import { grouped } from '../../src/model/grouped.ts';
-import type { Result } from './results.ts';
+/** The generated part of a page of results: one table, and the method that produced it. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { list } from '../../src/model/phrases.ts';
+import { ROOT } from './product.ts';
+import type { Method } from './results.ts';
 
 export const table = (headings: readonly string[], rows: readonly (readonly string[])[]): string =>
-  [headings, headings.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  rows.length === 0 ? '' : [headings, headings.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 
 export const code = (texts: readonly string[]): string => [...new Set(texts)].map((text) => `\`${text}\``).join(', ');
 
-const methodOf = ({ command, options, build, date, cores, parallel }: Result): string =>
-  `\`${[command, ...options].join(' ')}\` at ${build}, on ${date.slice(0, 10)}, ${cores} cores, ${parallel} at a time`;
+export const paragraphs = (...texts: readonly string[]): string => texts.filter(Boolean).join('\n\n');
 
-/** Numbers the ways in which these results were produced. */
-export const methodsOf = (results: readonly Result[]): { list: string; numbersOf: (some: readonly Result[]) => string } => {
-  const methods = [...grouped(results, methodOf).keys()];
-  return {
-    list: methods.map((method, index) => `${index + 1}. ${method}`).join('\n'),
-    numbersOf: (some) => [...new Set(some.map((result) => methods.indexOf(methodOf(result)) + 1))].join(', '),
-  };
+export const notMeasured = (titles: readonly string[]): string => (titles.length === 0 ? '' : `Not measured: ${titles.join('; ')}.`);
+
+/** Results should share their method. Where they differ, the sentence lists each value. */
+export const methodOf = (results: readonly Method[]): string => {
+  if (results.length === 0) return '';
+  const all = (part: (result: Method) => string | number): string => list([...new Set(results.map(part).map(String))]);
+  const command = all(({ options }) => `\`test ${options.join(' ')}\``);
+  const machine = `${all(({ cores }) => cores)} cores, ${all(({ parallel }) => parallel)} at a time`;
+  return `Measured once each with ${command}, at ${all(({ build }) => build)} on ${all(({ date }) => date.slice(0, 10))}: ${machine}.`;
+};
+
+const GENERATED = /(?<=^<!-- results: generated .* -->\n)[\s\S]*(?=^<!-- end of results -->)/m;
+
+const pagePath = (suite: string, folder = join(ROOT, 'docs')): string => join(folder, `${suite}.md`);
+
+export const readPage = (suite: string): string => readFileSync(pagePath(suite), 'utf8');
+
+export const withResults = (page: string, results: string): string => {
+  if (!GENERATED.test(page)) throw new Error('the page lacks the comments that mark its results');
+  return page.replace(GENERATED, () => `\n${results}\n\n`);
+};
+
+/** Writes the suite's page with these results, into `docs/` or `folder`. */
+export const writePage = (suite: string, results: string, folder: string | undefined): void => {
+  const path = pagePath(suite, folder);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, withResults(readPage(suite), results));
+  console.log(`wrote ${path}`);
 };

@@ -19,8 +19,6 @@ const rowSchema = z.strictObject({
   variant: z.string().optional(),
   /** Replaces the worker's program, whose sources it may use. */
   program: z.string().optional(),
-  /** A lock that belongs to its connection has no lease, and passes the scenarios of the precautions without taking any. */
-  hasLease: z.literal(false).optional(),
   setting: z.string().optional(),
   /** By cause. The page names only these finds. */
   examined: z.record(z.string(), examinationSchema).default({}),
@@ -33,7 +31,6 @@ const librarySchema = z.strictObject({
   version: z.string(),
   worker: recipeSchema,
   usage: z.string(),
-  note: z.string().optional(),
   rows: z.array(rowSchema),
 });
 
@@ -46,6 +43,8 @@ export interface Row extends Omit<z.output<typeof rowSchema>, 'program'> {
   readonly library: Library;
   readonly worker: Recipe;
 }
+
+export const subjectOf = ({ name, library }: Row): string => `${name}@${library.version}`;
 
 export const readRows = (): Row[] =>
   z

@@ -48,7 +48,7 @@
   version: "3.0.1"
   worker: { sources: [pottery_worker.py, redis_client.py], package: pottery, with: { redis: "8.2.1" } }
   usage: "`with Redlock(key=…, masters=…, auto_release_time=…)`"
-  note: Under Sentinel, the primary is its only master.
+  # Under Sentinel, the primary is its only master.
   rows:
     - { on: independent }
     - { on: sentinel }
@@ -72,7 +72,7 @@
   version: "5.0.0-beta.2"
   worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: redlock, with: { ioredis: "5.11.1" } }
   usage: "`acquire()` and `release()`"
-  note: Its README describes this beta. The last stable release is 4.2.0.
+  # Its README describes this beta. The last stable release is 4.2.0.
   rows:
     - on: independent
       examined:
@@ -131,7 +131,6 @@
   version: "1.1.2"
   worker: { sources: [etcd3.mjs], package: etcd3, with: { "@grpc/grpc-js": "1.14.7" } }
   usage: "`client.lock(name).do(…)`"
-  note: Its election has [a bug](#etcd3-a-candidate-waits-for-its-own-key) that depends on a race, which a hunt can miss.
   rows:
     - { on: etcd-single }
     - on: etcd-single
@@ -207,7 +206,7 @@
   version: v1.34.5
   worker: { sources: [consul.go], package: github.com/hashicorp/consul/api }
   usage: "`LockOpts()` with a lock delay of 1 s; the work stops when the channel closes"
-  note: This is the newest release that builds with Go 1.26.8.
+  # This is the newest release that builds with Go 1.26.8.
   rows:
     - { on: consul-single }
 
@@ -217,7 +216,7 @@
   version: v0.37.4
   worker: { sources: [client-go.go], package: k8s.io/client-go }
   usage: "`leaderelection` with `ReleaseOnCancel`; the work stops when the context ends"
-  note: This is the newest release that builds with Go 1.26.8. Its documentation says that it does not guarantee a single leader.
+  # This is the newest release that builds with Go 1.26.8. Its documentation says that it does not guarantee a single leader.
   rows:
     - on: kubernetes
       examined:
@@ -229,7 +228,6 @@
   version: "4.8.0"
   worker: { sources: [RedissonWorker.java], package: "org.redisson:redisson", with: { "org.slf4j:slf4j-simple": "2.0.17" } }
   usage: "`RLock.lock()`, with its watchdog"
-  note: It asks `WAIT` for all replicas, and refuses the lock only if none confirms. Its manual says that a client "never keeps a lock that was not safely replicated".
   rows:
     - { on: single }
     - on: sentinel
@@ -262,7 +260,7 @@
     package: "net.javacrumbs.shedlock:shedlock-provider-jdbc-template"
     with: { "org.postgresql:postgresql": "42.7.8", "org.slf4j:slf4j-simple": "2.0.17" }
   usage: "`JdbcTemplateLockProvider` with `usingDbTime()`, and `withLockedByValue()` to [give each contender its own name](#shedlock-contenders-on-one-host-share-a-name)"
-  note: Its `KeepAliveLockProvider` renews only leases of 30 s or more, and was not run.
+  # Its `KeepAliveLockProvider` renews only leases of 30 s or more, and was not run.
   rows:
     - { on: postgresql-single }
 
@@ -312,7 +310,7 @@
   worker: { sources: [pals_worker.py], package: PALs, with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" } }
   usage: "`with locker.lock(name)`"
   rows:
-    - { on: postgresql-single, hasLease: false }
+    - { on: postgresql-single }
 
 - name: sqlalchemy-dlock
   title: sqlalchemy-dlock
@@ -321,7 +319,7 @@
   worker: { sources: [sqlalchemy_dlock_worker.py], package: sqlalchemy-dlock, with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" } }
   usage: "`with engine.connect() as connection, create_sadlock(connection, name)`"
   rows:
-    - { on: postgresql-single, hasLease: false }
+    - { on: postgresql-single }
 
 - name: advisory-lock
   title: advisory-lock
@@ -330,7 +328,7 @@
   worker: { sources: [advisory-lock.mjs], package: advisory-lock, with: { pg: "8.23.1" } }
   usage: "`mutex.withLock(…)`"
   rows:
-    - { on: postgresql-single, hasLease: false }
+    - { on: postgresql-single }
 
 - name: goose
   title: goose
@@ -339,7 +337,7 @@
   worker: { sources: [goose.go], package: github.com/pressly/goose/v3, with: { github.com/jackc/pgx/v5: v5.13.0 } }
   usage: "`NewPostgresSessionLocker`, which tries once a second here"
   rows:
-    - { on: postgresql-single, hasLease: false }
+    - { on: postgresql-single }
     - on: postgresql-single
       variant: table
       setting: "`NewPostgresTableLocker`, which renews a row, and retries after 100 ms here"

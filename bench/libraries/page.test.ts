@@ -1,40 +1,41 @@
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { Result } from '../harness/results.ts';
-import { findingsOf } from './findings.ts';
+import { readPage, withResults } from '../harness/markdown.ts';
+import { resultOf } from '../harness/results.fixture.ts';
+import { type Result, readResults } from '../harness/results.ts';
 import { type Row, readRows } from './libraries.ts';
-import { renderPage, withResults } from './page.ts';
+import { renderResults } from './page.ts';
 
 const rows = readRows();
+const CAUSE = 'release:foreign-delete';
 
-/** The page for one row, whose hunt found this cause. */
-const pageWith = (cause: string, examined: Row['examined']): string => {
-  const method = { options: [], on: 'single', worker: '', build: '', date: '', cores: 2, parallel: 1, took: 0 };
-  const hunt: Result = { ...method, subject: '', command: 'hunt', finds: [{ cause, scenario: 'find.yaml' }] };
-  return renderPage([findingsOf({ ...(rows[0] as Row), examined }, (_, command) => (command === 'hunt' ? hunt : undefined))]);
-};
+/** The results of one row, whose test found these causes. */
+const pageWith = (causes: readonly string[], examined: Row['examined'], more: Partial<Result> = {}): string =>
+  renderResults([{ ...(rows[0] as Row), examined }], () =>
+    resultOf('', ['no-renewal', ...causes], { sweep: { requests: 1, trials: 9, tried: 4 }, ...more }),
+  );
 
-it.each(['release:foreign-delete', 'stolen-key'])('neither names nor denies an unexamined find: %s', (cause) => {
-  const page = pageWith(cause, {});
-  expect(page).not.toMatch(/foreign-delete|stolen-key|none found|Nothing failed/);
-  expect(page).toContain('Not decided: `hunt`');
+it('neither names nor denies an unexamined find', () => {
+  expect(pageWith([CAUSE], {})).toContain('| an unexamined finding | `no-renewal` |');
 });
 
-it('lists an examined find under bugs only if it is one', () => {
-  const cause = 'release:foreign-delete';
-  expect(pageWith(cause, { [cause]: { is: 'bug', section: 'a' } })).toContain(`| \`${cause}\` |`);
-  expect(pageWith(cause, { [cause]: { is: 'limit', section: 'a' } })).toContain('| none found |');
+it('names an examined find as a bug only if it is one, and says when the test missed it', () => {
+  expect(pageWith([CAUSE], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain(`| [\`${CAUSE}\`](#a) |`);
+  expect(pageWith([], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain('(#a) (missed) |');
+  expect(pageWith([CAUSE], { [CAUSE]: { is: 'limit', section: 'a' } })).not.toContain(CAUSE);
 });
 
-it('replaces the results, and keeps the sections below them', () => {
-  const sections = '<!-- end of results -->\n\n## Bugs found\n';
-  expect(withResults(`old results\n\n${sections}`, [])).toBe(`${renderPage([])}\n${sections}`);
-  expect(() => withResults('## Bugs found', [])).toThrow('lacks the line');
+it('shows no unfinished test as a clean one', () => {
+  expect(pageWith([], {}, { exitCode: 3 })).toContain('4 of 9; no full answer');
+  expect(pageWith([], {}, { error: 'the program ended' })).not.toContain('none found');
+});
+
+it('shows the stored results: else `npm run bench:libraries -- --page-only`', () => {
+  const page = readPage('libraries');
+  expect(page).toBe(withResults(page, renderResults(rows, readResults(`${import.meta.dirname}/results.jsonl`))));
 });
 
 it('has a section in libraries.md for each examined find', () => {
-  const page = readFileSync(new URL('../../docs/libraries.md', import.meta.url), 'utf8');
-  const anchors = [...page.matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
+  const anchors = [...readPage('libraries').matchAll(/^#+ (.*)/gm)].map(([, title = '']) =>
     title
       .toLowerCase()
       .replaceAll(/[^\w -]/g, '')

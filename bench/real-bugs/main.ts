@@ -1,12 +1,12 @@
-/** `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and writes the tables of `docs/real-bugs.md`. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+/** `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and writes the table of `docs/real-bugs.md`. */
 import { join } from 'node:path';
 import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
-import { ROOT } from '../harness/product.ts';
+import { writePage } from '../harness/markdown.ts';
+import { serverArguments } from '../harness/servers.ts';
 import { type Bug, readBugs } from './bugs.ts';
 import { controlOf, outcomeOf, subjectOf, trueCauseIn } from './outcome.ts';
-import { renderResults, withResults } from './tables.ts';
+import { renderResults } from './tables.ts';
 
 interface Flags extends SharedFlags {
   readonly control: boolean;
@@ -40,19 +40,19 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const built = chosen.map((bug) => ({ bug, buggy: buildBuggy(bug), control: flags.control && buildControl(bug) }));
   if (flags.buildOnly) return;
   await each(built, flags.parallel, async ({ bug, buggy, control }) => {
-    const shared = { command: 'test', on: bug.on, lockOptions: bug.options, until: bug.causes, launcher } as const;
-    const result = await benchmark.measure({ ...shared, ...buggy });
-    if (control && trueCauseIn(bug, result)) await benchmark.measure({ ...shared, ...control });
+    const measure = ({ subject, worker: { path, digest }, variants }: typeof buggy) => {
+      const args = [...serverArguments(bug.on), ...bug.options, '--', ...launcher, path, ...variants];
+      return benchmark.measure({ subject, args, digest, until: bug.causes });
+    };
+    const result = await measure(buggy);
+    if (control && trueCauseIn(bug, result)) await measure(control);
     console.log(`${bug.name}: ${outcomeOf(bug, benchmark.results()).status}`);
   });
-  const results = renderResults(bugs, benchmark.results());
-  mkdirSync(benchmark.folder, { recursive: true });
-  writeFileSync(benchmark.page, withResults(readFileSync(join(ROOT, 'docs', 'real-bugs.md'), 'utf8'), results));
-  console.log([...(results.match(/(?<=^## ).* found.*$/gm) ?? []), `wrote ${benchmark.page}`].join('\n'));
+  writePage('real-bugs', renderResults(bugs, benchmark.results()), flags.out);
 };
 
 await exitOnError(
-  programFor('real-bugs', '10m')
+  programFor('real-bugs')
     .description('A name is a bug, or the group known, unseen or unseen-2.')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .option('--as-application', 'let each worker drive itself, and call the work address')
