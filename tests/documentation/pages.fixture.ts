@@ -30,9 +30,12 @@ export const textOf = (path: string): string => {
   return page.text;
 };
 
+export const codeBlocksIn = (path: string): { language: string; content: string }[] =>
+  [...textOf(path).matchAll(/^```(\w*)\n(.*?)^```/gms)].map(([, language = '', content = '']) => ({ language, content }));
+
 /** The examples of a page in one language, in their order. Commands are in `sh` or have no language, like output. */
 export const examplesIn = (path: string, language: string): string[] =>
-  [...textOf(path).matchAll(/^```(\w*)\n(.*?)^```/gms)].flatMap(([, name, content = '']) => (name === language ? content : []));
+  codeBlocksIn(path).flatMap((block) => (block.language === language ? block.content : []));
 
 const stringsIn = (value: unknown): string[] => {
   if (typeof value === 'string') return [value];

@@ -11,6 +11,7 @@ import { FAULTS } from '../../src/run/faults/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';
 import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenario.ts';
 import { examplesIn, PAGES, ROOT } from './pages.fixture.ts';
+import { README_STEPS } from './readme.fixture.ts';
 
 it.each([
   ['docs/scenario-file.md', FAULTS.map(({ kind }) => kind)],
@@ -54,4 +55,10 @@ it('docs/scenario-file.md shows mistakes as the command does', async () => {
 it('docs/test-your-own-lock.md quotes the starter', () => {
   const [quote] = examplesIn('docs/test-your-own-lock.md', 'python');
   expect(readFileSync(join(ROOT, 'starters/python/worker.py'), 'utf8')).toContain(quote);
+});
+
+it('the README goes from red to green by an edit that fits the starter', () => {
+  expect(README_STEPS.filter(({ quotes }) => quotes.length > 0).map(({ exitCode }) => exitCode)).toEqual([1, 0, 0]);
+  const removed = examplesIn('README.md', 'diff')[0]?.match(/(?<=^-).*/)?.[0];
+  expect(readFileSync(join(ROOT, 'starters/checkout/shop.py'), 'utf8')).toContain(`"${removed}"`);
 });
