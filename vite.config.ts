@@ -1,9 +1,10 @@
 /**
  * How the package is built. Every run starts its command once and Node five times more for the contenders, so what a program loads is in few
- * files, libraries included: to look for hundreds takes several times as long as to run them. The licences of what is inside stand beside.
+ * files, libraries included: to look for hundreds takes several times as long as to run them.
  */
 import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin } from 'vite';
+import { pageAndNotices } from './packaging/notice-plugins.ts';
 import { readComposeText } from './src/servers/runtime/compose/file.ts';
 
 /** The servers' description as data: each command needs it, and the YAML parser is slow to start. */
@@ -38,14 +39,13 @@ const ENTRIES = [
 ];
 
 export default defineConfig({
-  plugins: [readComposeFile, leaveOutUnused],
+  plugins: [readComposeFile, leaveOutUnused, pageAndNotices('vite.page.config.ts')],
   build: {
     ssr: true,
     target: 'node20',
     outDir: 'dist',
     // Somebody may be running what is there.
     emptyOutDir: false,
-    license: { fileName: 'licences.md' },
     reportCompressedSize: false,
     rolldownOptions: {
       input: Object.fromEntries(ENTRIES.map((name) => [name, `${name}.ts`])),

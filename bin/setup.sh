@@ -35,7 +35,7 @@ install_node_packages() {
 
 # Builds if a source has changed since the last build.
 build() {
-  if [ -e dist/src/index.d.ts ] && [ -z "$(find bin src chaos ./*.json vite*.config.ts docker-compose.yml -newer dist/src/index.d.ts -print -quit)" ]; then return; fi
+  if [ -e dist/src/index.d.ts ] && [ -z "$(find bin src chaos packaging ./*.json vite*.config.ts docker-compose.yml -newer dist/src/index.d.ts -print -quit)" ]; then return; fi
   say 'Building'
   npm run --silent build >&2
 }

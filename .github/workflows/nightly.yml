@@ -54,6 +54,15 @@ jobs:
           path: |
             reports
             .redlock-chaos
+  # Bundled packages are devDependencies, so the audit must include those.
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 24 }
+      - run: npm audit --package-lock-only --include=dev
   versions:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
