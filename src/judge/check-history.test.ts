@@ -221,7 +221,7 @@ describe('thresholds', () => {
       .exitAndRelease('c2');
     const judged = await check(story.finish());
     expect(judged).toMatchObject({ verdict: 'violated', asExpected: false, exitCode: 2 });
-    expect(judged.outcome.join(' ')).toContain('A limit was missed: left.min > 2 s: it was');
+    expect(judged.outcome.join(' ')).toContain('A threshold was missed: left.min > 2 s: it was');
   });
 
   it.each([

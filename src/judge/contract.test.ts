@@ -181,7 +181,7 @@ describe('work that is due once a second', () => {
     const kill = { fault: 'kill-contender', targets: ['c1'], nodes: [] };
     const story = firstPeriod().fault('dead', 'inject', kill).kill('c1').death('c1').fault('dead', 'proved', kill);
     const { doubts } = await judged(EACH_SECOND, until(story, 1_300).turn('c2'), [], { coverage: { faultsMeetLiveLock: true } });
-    expect(doubts).toEqual([expect.stringContaining('met nobody at work')]);
+    expect(doubts).toEqual([expect.stringContaining('came while no copy was working')]);
   });
 
   it('is unavailable if no copy gets an answer after the first job', async () => {

@@ -64,7 +64,7 @@ describe('programs with work of their own', () => {
     startsIf('before').fault('cut', 'inject', cut).fault('cut', 'proved', cut);
     enters(startsIf('during'), 'c2/2', 'b').fault('cut', 'heal', cut).fault('cut', 'healed', cut);
     leaves(leaves(startsIf('after'), 'c1/1', 'a'), 'c2/2', 'b');
-    const doubts = verdict === 'holds' ? [] : [expect.stringContaining('met nobody at work: c3 had not been let in yet')];
+    const doubts = verdict === 'holds' ? [] : [expect.stringContaining('came while no copy was working: c3 had not been let in yet')];
     expect(await judged(story)).toMatchObject({ verdict, doubts });
   });
 

@@ -140,4 +140,4 @@ export type DataLine = CallLine | RaceLine | VerifyLine | ProfileLine;
 export const CALLS_IN_TURN = 'calls-in-turn';
 
 /** Why other faults have no answer. */
-export const RACE_FIRST = 'a race breaks the data first';
+export const RACE_FIRST = 'a race already breaks the data';

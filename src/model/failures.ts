@@ -8,44 +8,78 @@
 /** What a failed check makes of the run: violated, unavailable or inconclusive. A check that decides nothing only informs, and must not fail. */
 export type FailureConsequence = 'safety' | 'availability' | 'validity' | 'nothing';
 
+/** Each follows "Work can". */
+export const RISKS = ['run twice', 'be lost', 'stall', 'go wrong'] as const;
+export type Risk = (typeof RISKS)[number];
+
+/** What a failure does to the user's work, in a few words that name no cause. */
+export interface Harm {
+  readonly text: string;
+  readonly risk: Risk;
+}
+
 interface CheckRow {
   readonly decides: FailureConsequence;
   /** For readers who do not know its name. */
   readonly requires: string;
-  /** What its failure does, without naming a cause. A report names the harm with the lowest rank. */
-  readonly harm: { readonly rank: number; readonly text: string } | undefined;
+  /** A report names the harm with the lowest rank. */
+  readonly harm: (Harm & { readonly rank: number }) | undefined;
 }
 
 /** In the order of the reports. */
 export const CHECKS = {
-  'mutual-exclusion': { decides: 'safety', requires: 'never two holders at once', harm: { rank: 1, text: 'holders overlap' } },
-  'once-per': { decides: 'safety', requires: 'work is done once in each period', harm: { rank: 2, text: 'work is not done exactly once' } },
+  'mutual-exclusion': {
+    decides: 'safety',
+    requires: 'never two holders at once',
+    harm: { rank: 1, text: 'work can run twice at once', risk: 'run twice' },
+  },
+  'once-per': {
+    decides: 'safety',
+    requires: 'work is done once in each period',
+    harm: { rank: 2, text: 'a job runs twice, or not at all', risk: 'go wrong' },
+  },
   delivery: {
     decides: 'safety',
     requires: 'each job is done as often as promised',
-    harm: { rank: 0, text: 'a job is overdue or done twice' },
+    harm: { rank: 0, text: 'a job takes effect twice', risk: 'run twice' },
   },
-  ledger: { decides: 'safety', requires: 'no update is lost', harm: { rank: 3, text: 'updates are lost' } },
-  fencing: { decides: 'safety', requires: 'fencing tokens grow', harm: { rank: 7, text: 'fencing tokens do not grow' } },
+  ledger: { decides: 'safety', requires: 'no update is lost', harm: { rank: 3, text: 'an update is lost', risk: 'be lost' } },
+  fencing: {
+    decides: 'safety',
+    requires: 'fencing tokens grow',
+    harm: { rank: 7, text: 'a stale write can be accepted', risk: 'go wrong' },
+  },
   grant: {
     decides: 'safety',
     requires: 'the lease has not ended when the lock is granted',
-    harm: { rank: 5, text: 'a grant has no valid lease' },
+    harm: { rank: 5, text: 'work starts without the lock', risk: 'run twice' },
   },
   continuity: {
     decides: 'safety',
     requires: 'no holder extends a lock that it has lost',
-    harm: { rank: 6, text: 'a holder loses its lock' },
+    harm: { rank: 6, text: 'a worker loses its lock', risk: 'run twice' },
   },
   release: {
     decides: 'safety',
     requires: "no holder removes another's key",
-    harm: { rank: 4, text: "a holder's key is removed or changed" },
+    harm: { rank: 4, text: "a worker frees or changes another's lock", risk: 'run twice' },
   },
-  residue: { decides: 'availability', requires: 'no key stays behind', harm: { rank: 9, text: 'a key stays behind' } },
-  liveness: { decides: 'availability', requires: 'the lock works again after a fault', harm: { rank: 8, text: 'the lock is not granted' } },
-  thresholds: { decides: 'availability', requires: 'no limit is exceeded', harm: { rank: 10, text: 'a threshold is missed' } },
-  data: { decides: 'safety', requires: 'your invariants hold', harm: { rank: 0, text: 'the data goes wrong' } },
+  residue: {
+    decides: 'availability',
+    requires: 'no key stays behind',
+    harm: { rank: 9, text: 'the lock outlasts its work', risk: 'stall' },
+  },
+  liveness: {
+    decides: 'availability',
+    requires: 'the lock works again after a fault',
+    harm: { rank: 8, text: 'no worker gets the lock', risk: 'stall' },
+  },
+  thresholds: {
+    decides: 'availability',
+    requires: 'every threshold is met',
+    harm: { rank: 10, text: 'a threshold is missed', risk: 'stall' },
+  },
+  data: { decides: 'safety', requires: 'your invariants hold', harm: { rank: 0, text: 'the data goes wrong', risk: 'go wrong' } },
   'lost-signal': { decides: 'nothing', requires: 'a holder learns that it lost the lock', harm: undefined },
   coverage: { decides: 'validity', requires: 'faults came while the lock was held and wanted', harm: undefined },
 } as const satisfies Readonly<Record<string, CheckRow>>;
@@ -192,6 +226,8 @@ interface BreachRow {
   readonly advice: string | ((servers: AdvisedServers) => string);
   /** It takes the lock from a holder, and so explains the overlap that follows. */
   readonly endsLock: boolean;
+  /** Replaces the harm of its check. */
+  readonly harm?: Harm;
 }
 
 const atomically =
@@ -211,7 +247,7 @@ export const BREACHES = {
   },
   'grant:no-room': {
     duty: 'enter only on a grant',
-    title: 'It takes the lock although its holders leave no room',
+    title: 'It takes the lock although it has no room for another holder',
     advice: 'Check for other holders and add your own entry in one request, also in a retry.',
     endsLock: false,
   },
@@ -297,7 +333,7 @@ export const BREACHES = {
   },
   'continuity:stopped-renewing': {
     duty: 'keep it',
-    title: 'It stops renewing, although nothing is in its way',
+    title: 'It stops renewing, although no fault prevents it',
     advice: 'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
     endsLock: true,
   },
@@ -394,7 +430,7 @@ export const BREACHES = {
   },
   'residue:never-released': {
     duty: 'let go',
-    title: 'It sends no release, although its link works',
+    title: 'It sends no release, although it can reach the server',
     advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
     endsLock: false,
   },
@@ -438,6 +474,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'delivery:overdue': {
+    harm: { text: 'a job is lost, or late', risk: 'be lost' },
     duty: 'deliver as promised',
     title: 'A job is not done within its deadline',
     advice:
@@ -458,6 +495,7 @@ export const BREACHES = {
     endsLock: false,
   },
   'delivery:shared-key': {
+    harm: { text: 'a job takes no effect', risk: 'be lost' },
     duty: 'deliver as promised',
     title: 'Two jobs share an idempotency key, so one takes no effect',
     advice: "Give each job its own key, from its data. A queue's job numbers start again when its server loses data.",
@@ -495,6 +533,9 @@ export const BREACHES = {
 
 export type BreachName = keyof typeof BREACHES;
 export const BREACH_NAMES = Object.keys(BREACHES) as BreachName[];
+
+/** Undefined for any other violation, and for a name of a later version. */
+export const breachNamed = (name: string): BreachRow | undefined => (BREACHES as Readonly<Record<string, BreachRow>>)[name];
 
 /** The part of a breach's name after its check. */
 export type BreachClass = BreachName extends `${string}:${infer Class}` ? Class : never;

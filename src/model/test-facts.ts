@@ -32,6 +32,7 @@ export interface DataFacts {
   readonly doubt?: string;
   readonly claimKeptFor?: number;
   readonly withoutLock?: string;
+  readonly lockError?: string;
   readonly replayOptions?: readonly string[];
 }
 

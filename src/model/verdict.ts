@@ -116,6 +116,8 @@ export interface RunResult {
   readonly scenario: string;
   readonly lock: string;
   readonly topology: string;
+  /** The topology is `other`, but the server is the built-in MariaDB. */
+  readonly on?: 'mysql';
   readonly infra: string;
   readonly seed: string;
   /** 1, 2, … where a run is repeated. */

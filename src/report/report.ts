@@ -9,6 +9,8 @@ export interface SkippedRun {
   readonly scenario: string;
   readonly lock: string;
   readonly reason: string;
+  /** The reason without the scenario's name. */
+  readonly inShort?: string;
   /** What would let it run. */
   readonly hint?: string;
   /** The question of its first story that asks one. */

@@ -35,7 +35,7 @@ export const result = (more: Partial<RunResult> = {}): RunResult => ({
     check('grant', 'pass', 'least time left', '5.93 s'),
     check('liveness', 'pass', 'from promotion to its first grant', '0.1 s'),
     check('lost-signal', 'info', 'told of the loss', 'never'),
-    check('coverage', 'pass', 'faults that met a live lock', '2 of 2'),
+    check('coverage', 'pass', 'faults while the lock was in use', '2 of 2'),
   ],
   outcome: [
     'c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to 6.70 s.',

@@ -9,7 +9,7 @@ import { renderMarkdown } from './formats/markdown.ts';
 import { mergeParts } from './outcome/merge-parts.ts';
 import { verdictInWords } from './outcome/verdict-in-words.ts';
 import type { Reported } from './report.ts';
-import { result } from './result.fixture.ts';
+import { check, result } from './result.fixture.ts';
 import { headlineInWords } from './scorecard/headline.ts';
 import { scorecardOf } from './scorecard/scorecard.ts';
 import { renderConclusion } from './terminal/conclusion.ts';
@@ -92,6 +92,31 @@ describe('the printed answer', () => {
     expect(printed(made([BUG, ...more], { ignored: ['mutual-exclusion:split-brain'] }))).toMatch(/except\s+the\s+ignored\s+mutual/);
   });
 
+  it('names the built-in MariaDB', () => {
+    expect(
+      printed(
+        made([
+          { ...LIMIT, topology: 'other', on: 'mysql' },
+          { ...BUG, topology: 'other' },
+        ]),
+      ),
+    ).toContain('on MariaDB: what if');
+  });
+
+  it('knows a semaphore by its count of users', () => {
+    const checks = [check('mutual-exclusion', 'fail', '', ''), { ...check('ledger', 'fail', '', ''), values: { mostUsers: 4 } }];
+    expect(printed(made([passed('baseline'), { ...LIMIT, checks }]))).toContain('limit: too many workers run at once');
+  });
+
+  it('gives the short reason of a skip, or the whole one of an older version', () => {
+    const skipped = [
+      { scenario: 'deploy', lock, reason: 'deploy sends SIGTERM', inShort: 'needs a program' },
+      { scenario: 'cut-off-holder', lock, reason: 'cut-off-holder needs renewal' },
+    ];
+    const runs = [...CORRECT, ...['lost-connection', 'refused-holder', 'deploy-timeout'].map(passed)];
+    expect(printed({ ...made(runs), skipped })).toMatch(/not tested: cut-off-holder needs renewal\n.*not tested: needs a program\n/s);
+  });
+
   it('calls a limit a limit in every row', () => {
     expect(printed(made(CORRECT), true) + renderMarkdown(made(CORRECT))).not.toContain('NOT SAFE');
   });
@@ -138,7 +163,7 @@ describe('the parts of a test', () => {
 
 it('says how many requests the sweep has left out', () => {
   const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
-  expect(test?.sweep).toBe('The test injected 60 faults at 4 requests of the lock. It left out 3 more requests: use `hunt`.');
+  expect(test?.untested).toEqual(["Not tested: delays and errors in 3 of the lock's requests (use `hunt`)."]);
 });
 
 it('says what an early end has left untested', () => {
@@ -179,12 +204,33 @@ describe('with an invariant', () => {
     expect(cardOf({ trials: 5, held: 4 }, []).test?.exitCode).toBe(3);
   });
 
+  describe('the headline', () => {
+    const verified = (scenario: string) => ({ ...passed(scenario), checks: [check('data', 'pass', '', '')] });
+    const held = { trials: 5, held: 5 };
+    const [ofCalls, afterRuns] = [
+      { requests: 6, faults: { race: held, pause: held } },
+      { requests: 0, faults: {} },
+    ];
+    const gap = 'your data when a deploy stops the holder';
+
+    it.each([
+      ['Your data survives the 2 tested situations', ofCalls, [], false],
+      ['Your data survives 2 situations, and your lock 1 more', ofCalls, [passed('deploy')], true],
+      ['Work can run twice in 1 of 3 tested situations', ofCalls, [{ ...PRECAUTION, asked: { question: 'long-work' as const } }], false],
+      ['Your lock survives the 1 tested situation', afterRuns, [passed('deploy')], true],
+      ['Your lock survives the 1 tested situation, and your invariants held', afterRuns, [verified('deploy')], false],
+    ])('counts the rows above it: %s', (words, data, runs, hasGap) => {
+      const { headline, test } = scorecardOf(made([verified('calls-in-turn'), ...runs], { data }));
+      expect([headlineInWords(headline), test?.untested.join().includes(gap)]).toEqual([`No bugs found. ${words}`, hasGap]);
+    });
+  });
+
   it('excuses no broken duty', () => {
     expect(cardOf({ trials: 5, held: 5 }, [{ ...paused, mistakes: ['release'], checks: [overlap, theft] }]).test?.exitCode).toBe(1);
   });
 
   it('says of an application, and only of that, that its data was not checked', () => {
     const notes = (more: object) => scorecardOf(made([{ ...passed('baseline'), ...more }])).scope.questions.join();
-    expect([{ witness: 'work' }, {}].map((more) => notes(more).includes('Its data was not checked'))).toEqual([true, false]);
+    expect([{ witness: 'work' }, {}].map((more) => notes(more).includes('Not tested: your data'))).toEqual([true, false]);
   });
 });

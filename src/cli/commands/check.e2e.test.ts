@@ -31,7 +31,7 @@ describe('check', () => {
     writeFileSync(join(folder, 'history.jsonl'), violated);
     const { code, stdout, stderr } = check(['history.jsonl']);
     expect(stdout).toMatch(/TIMELINE {2}lock:orders/);
-    expect(stdout).toMatch(/✗ mutual-exclusion {2}split-brain 1|x mutual-exclusion {2}split-brain 1/);
+    expect(stdout).toMatch(/✗ mutual-exclusion {2}1 overlap despite|x mutual-exclusion {2}1 overlap despite/);
     expect(stdout).toMatch(/WHY\n {3}c1 got lock:orders/);
     expect(stdout).toMatch(/Verdict {2}NOT SAFE: a bug .*\n {3}History {2}history\.jsonl/);
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });

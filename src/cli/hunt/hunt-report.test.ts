@@ -74,8 +74,8 @@ describe('a find', () => {
 
 it('blames no lock for a failure of unknown cause', () => {
   const find = findOf('split-brain', { result: result({ causeUnknown: true }) });
-  expect(findInWords(find, TERMINAL)).toContain(' ✗ split-brain: Failed, cause unknown: holders overlap.\n');
-  expect(findAsData(find)).toMatchObject({ causeUnknown: true, sentence: 'Failed, cause unknown: holders overlap.' });
+  expect(findInWords(find, TERMINAL)).toContain(' ✗ split-brain: Failed, cause unknown: work can run twice at once.\n');
+  expect(findAsData(find)).toMatchObject({ causeUnknown: true, sentence: 'Failed, cause unknown: work can run twice at once.' });
 });
 
 const sweptOf = (tried: number): HuntSummary => {

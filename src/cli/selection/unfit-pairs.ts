@@ -5,6 +5,7 @@
 
 import { askedBy } from '../../model/asked-by.ts';
 import { type RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { UnfitError } from '../../model/objection.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -31,9 +32,17 @@ export const unfitPairOf = (cell: { readonly plan: RunPlan }, { failure = 'refus
   error: new UsageError(failure),
 });
 
-export const skippedRunOf = ({ scenario: { name, stories }, lock, error: { message, hint } }: UnfitPair): SkippedRun => {
+export const skippedRunOf = ({ scenario: { name, stories }, lock, error }: UnfitPair): SkippedRun => {
+  const { message, hint } = error;
   const [asked] = TOPOLOGY_KINDS.flatMap((topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? []);
-  return { scenario: name, lock, reason: message, ...(hint !== undefined && { hint }), ...(asked && { asked }) };
+  return {
+    scenario: name,
+    lock,
+    reason: message,
+    ...(hint !== undefined && { hint }),
+    ...(error instanceof UnfitError && { inShort: error.inShort }),
+    ...(asked && { asked }),
+  };
 };
 
 /** Whether the command may go on without this pair. `hasOtherLock`: its scenario still runs with another lock. */

@@ -49,7 +49,7 @@ export const makeTestRuns = async (
     if (reason !== undefined) return record.skipSweep(reason);
     const profile = { ...huntProfileOf(lock, flags.ttl), lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null };
     using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
-    using line = progress.ofRun('single requests');
+    using line = progress.ofRun('delays and errors');
     await new Sweep({
       runner,
       profile,

@@ -68,8 +68,8 @@ export const testData = async (
   await sweep.race();
   const asked = await sweep.planFaults();
 
-  const skipLock = (reason: string): void => {
-    record.skipLock(reason);
+  const skipLock = (reason: string, lockError?: string): void => {
+    record.skipLock(reason, lockError);
     if (flags.shard) context.record.shard = partWithoutRuns({ ...flags, shard: flags.shard });
   };
   const ofLock = async (): Promise<void> => {
@@ -81,7 +81,7 @@ export const testData = async (
     await testLock(signal, calls.loop ? { calls } : { asked }).catch((error: unknown) => {
       // The data has its answer without a lock that the test can follow.
       if (!(error instanceof UsageError) || error instanceof BypassError || record.hasScenarios) throw error;
-      skipLock(`the test found no lock that it can follow (${error.message})`);
+      skipLock('the test found no lock that it can follow', error.message);
     });
   };
   await Promise.all([sweep.injectFaults(), ofLock()].map((part) => part.catch((error: unknown) => failure.abort(error))));

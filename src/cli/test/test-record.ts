@@ -118,10 +118,10 @@ export class TestRecord {
   }
 
   /** Only the data is tested. */
-  skipLock(reason: string): void {
+  skipLock(reason: string, lockError?: string): void {
     this.expect([]);
     this.skipSweep(reason);
-    this.#data &&= { ...this.#data, withoutLock: reason };
+    this.#data &&= { ...this.#data, withoutLock: reason, ...(lockError !== undefined && { lockError }) };
   }
 
   setSweep({ sweep, doubt }: HuntTally): void {

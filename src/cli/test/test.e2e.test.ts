@@ -55,5 +55,5 @@ it('announces a bug at once, and still reports it after Ctrl-C', async () => {
 it('says what is left when the time runs out', async () => {
   using command = start(CORRECT, 'for: 5s');
   const { code, answer } = await answerOf(command);
-  expect([code, answer?.notes[0]]).toEqual([3, expect.stringMatching(/^The time ran out\. Still to do: .*at single requests/)]);
+  expect([code, answer?.notes[0]]).toEqual([3, expect.stringMatching(/^The time ran out\. Still to do: .*in the lock's requests/)]);
 });

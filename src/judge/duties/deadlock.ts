@@ -58,7 +58,7 @@ export const deadlockIn = ({ from, to, turns: [{ key, process }] }: Stall, run: 
     text:
       others.length === 0
         ? `${first} took its lock a second time, and waited for its own entry for ${span(from, to)}.`
-        : `${list([first, ...others])} waited for each other for ${span(from, to)}. Each kept an entry that another needed, and no fault was on.`,
+        : `${list([first, ...others])} waited for each other for ${span(from, to)}. Each kept an entry that another needed, and no fault was active.`,
     proof: cycle.flatMap(({ entries, watch }) => [
       ...entries.slice(0, 2).map(({ created }) => changeLine(created, 'and it keeps that entry')),
       ...(watch ? [exchangeLine(watch, 'and it waits')] : []),

@@ -123,7 +123,7 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
     name: 'grant:no-grant',
     contenders: [asker, sibling.asker],
     key,
-    text: `${asker} entered on the key of ${sibling.asker}, another asker of its process, which was still inside.`,
+    text: `${asker} entered on the key of ${sibling.asker}, another task of its process, which was still inside.`,
     advice: 'Give each hold a token of its own, or let the threads of a process take turns before they ask the servers.',
     proof: [changeLine(shared[0].created), ...enterLine(sibling), ...askLine(turn), ...enterLine(turn)],
   };

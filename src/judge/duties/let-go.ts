@@ -102,7 +102,7 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
       ...askLine(waiter).map((line) => ({ ...line, outcome: `waits for ${span(line.at, to)}` })),
     ],
   };
-  const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while ${run.contract.permits ? 'a permit had no holder' : 'nobody held the lock'} and no fault was on.`;
+  const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while ${run.contract.permits ? 'a permit had no holder' : 'nobody held the lock'} and no fault was active.`;
   return hasNoEnd
     ? {
         ...accused,

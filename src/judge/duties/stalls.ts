@@ -1,4 +1,4 @@
-/** Finds the times in which an asker waited, the lock had room for it, and no fault was on. */
+/** Finds the times in which an asker waited, the lock had room for it, and no fault was active. */
 
 import type { RunState } from '../../history/run-state.ts';
 import { SpanIndex } from '../../history/span-index.ts';

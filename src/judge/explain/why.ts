@@ -70,7 +70,7 @@ export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, 
       ...(account ?? describeOverlap(overlap, narrator)),
       ...data.filter((sentence) => !worse.includes(sentence)),
       ...(behind ? others : []),
-      ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) => (counts ? `A limit was missed: ${text}` : [])),
+      ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) => (counts ? `A threshold was missed: ${text}` : [])),
     ],
     inShort: worst ?? [...(account ?? summariseOverlap(overlap, narrator)), ...data].join(' '),
   };

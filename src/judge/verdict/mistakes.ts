@@ -6,10 +6,12 @@ import type { Breach } from '../../model/duty.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import {
   BREACHES,
+  breachNamed,
   CHECK_NAMES,
   CHECKS,
   type CheckName,
   checkOf,
+  type Harm,
   isSafetyCheck,
   PRECAUTIONS,
   violationNamed,
@@ -136,15 +138,27 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
 };
 
 /** The failed check with the worst harm. The lock's own mistakes come first, since a run may also have hit a limit. */
-export const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefined => {
+const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefined => {
   const rankOf = (name: CheckName): number => CHECKS[name].harm?.rank ?? 0;
   const worstOf = (names: readonly string[]) =>
     CHECK_NAMES.filter((name) => names.includes(name) && CHECKS[name].harm).toSorted((one, other) => rankOf(one) - rankOf(other))[0];
   return worstOf(mistakes.map(checkOf)) ?? worstOf(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name));
 };
 
-/** The worst harm of a run, in a few words that name no cause. */
-export const harmInWords = (result: RunResult): string => {
+export const UNPROTECTED: Harm = { text: 'work is not protected', risk: 'go wrong' };
+const CROWD: Harm = { text: 'too many workers run at once', risk: 'go wrong' };
+
+/** Only the ledger of a semaphore counts its users. */
+export const isSemaphore = ({ checks }: RunResult): boolean =>
+  checks.some(({ name, values }) => name === 'ledger' && 'mostUsers' in values);
+
+/** The worst harm of a run that failed. */
+export const harmOf = (result: RunResult): Harm => {
   const check = worstCheckOf(result);
-  return (check && CHECKS[check].harm?.text) ?? (result.verdict === 'violated' ? 'a safety check fails' : CHECKS.liveness.harm.text);
+  if (check === undefined) return result.verdict === 'violated' ? UNPROTECTED : CHECKS.liveness.harm;
+  if (check === 'mutual-exclusion' && isSemaphore(result)) return CROWD;
+  const breach = result.checks.find(({ name }) => name === check)?.findings.find(({ counts }) => counts)?.breach;
+  return (breach && breachNamed(breach.name)?.harm) ?? CHECKS[check].harm ?? UNPROTECTED;
 };
+
+export const harmInWords = (result: RunResult): string => harmOf(result).text;

@@ -43,6 +43,7 @@ export const testFactsSchema = z.object({
         replayOptions: z.exactOptional(names('the options that `run --replay` needs for a find')),
         claimKeptFor: z.exactOptional(z.number().describe("ms for which no rival took over a killed copy's claim")),
         withoutLock: z.exactOptional(z.string().describe('why no scenario ran')),
+        lockError: z.exactOptional(z.string().describe('why the test could not follow the lock')),
       })
       .describe('present with --verify or --verify-sql'),
   ),
@@ -138,6 +139,7 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   witness: z.exactOptional(
     nameOf<Witness>('what showed the holds of a service: log, or requests, which show only the key and not the work'),
   ),
+  on: z.exactOptional(z.literal('mysql').describe('the value of --on, where the topology is other and the server is built in')),
   lockNotFound: z.exactOptional(z.literal(true).describe('the lock was not found on its servers, so only its behaviour was judged')),
   verdict,
   expected: z.string().describe('holds, unavailable, any, or violated with the checks that must find it'),
@@ -227,6 +229,7 @@ const skip = z.looseObject({
   scenario: z.string(),
   lock: z.string(),
   reason: z.string(),
+  inShort: z.exactOptional(z.string().describe("the reason without the scenario's name")),
   hint: z.exactOptional(z.string().describe('what would let it run')),
   asked: z.exactOptional(asked),
 });

@@ -57,7 +57,7 @@ it('says why, where its history is and how to run it again', () => {
     'NOT SAFE: c1 and c3 were both inside lock:orders for 1.6 s: both leases were running.',
     'UNAVAILABLE: Nobody got in.',
     'INCONCLUSIVE: Nobody contended.',
-    'SAFE: What was expected did not appear: violated:mutual-exclusion:split-brain.',
+    'SAFE: The expected failure did not occur: violated:mutual-exclusion:split-brain.',
     'INCONCLUSIVE: redis-1 ended.',
     'it is not for one Redis',
   ]);

@@ -89,6 +89,6 @@ it('folds what happens to every lock of its kind below what is wrong with this o
   const [own = '', common = ''] = renderMarkdown(reported({ runs, skipped: [] })).split('<details>');
   expect(own).toMatch(/### Bugs in your lock[\s\S]*To fix:\*\* Expire &#60;b&#62;&#64;orders, or `<x>`[\s\S]*late-release/);
   expect(own).not.toContain('| `failover` |');
-  expect(own).toContain('| 🟡 | the servers fail over | **limit**: holders overlap in `failover` |');
+  expect(own).toContain('| 🟡 | the servers fail over | **limit**: work can run twice at once in `failover` |');
   expect(common).toMatch(/^<summary>Limits of every lock on Sentinel: 1 run<\/summary>\n\n[\s\S]*`failover`[\s\S]*<\/details>/);
 });

@@ -138,7 +138,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ...groups.filter(({ needsAction }) => needsAction).flatMap(groupBlocks),
     ...(card.table.length > 0
       ? [
-          '### Questions',
+          '### What if …',
           ...table(
             ['what if', 'answer'],
             card.table.map((row) => answerRow(card.test ? { ...row, parts: [row.effect] } : row)),
@@ -148,7 +148,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ...(card.test?.pin ? [PIN_IN_WORDS, block([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > ROWS ? [`${runs.length - ROWS} more runs are not in the tables.`] : []),
-    ...(failed.length > STORIES ? [`${failed.length - STORIES} more runs were not as expected. Their stories are not shown here.`] : []),
+    ...(failed.length > STORIES ? [`${failed.length - STORIES} more runs were not as expected. Their details are not shown here.`] : []),
     ...(skipped.length > 0 ? folded(`Skipped: ${plural(skipped.length, 'run')}`, [block(skippedLines)]) : []),
   ].join('\n\n')}\n\n`;
 };

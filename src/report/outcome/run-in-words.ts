@@ -12,7 +12,7 @@ export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 
 export const shortTitleOf = (run: Parameters<typeof titleOf>[0]): string => titleOf({ ...run, lock: shortLockName(run.lock) });
 
 const ONLY_KEY =
-  'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it request $WORK_URL/KEY, or name its log messages with --enter and --exit.';
+  'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it call $WORK_URL/KEY, or name its log messages with --enter and --exit.';
 const ONLY_BEHAVIOUR =
   'Only the behaviour was judged, not the statements: no advisory lock and no single row showed the holder. Outside a transaction, FOR UPDATE and pg_advisory_xact_lock hold nothing.';
 const ONLY_WORK = 'The test did not find the lock on the servers. It judged the work, and not the releases and renewals.';
@@ -36,7 +36,7 @@ export const titlesOf = (runs: readonly Parameters<typeof titleOf>[0][]): string
 export const reasonOf = ({ verdict, expected, asExpected, checks, outcome, doubts, failure }: RunResult): string => {
   if (failure !== undefined && verdict !== 'violated') return failure;
   if (verdict === 'inconclusive' || verdict === 'unknown') return doubts[0] ?? outcome[0] ?? '';
-  if (verdict === 'holds' && !asExpected) return `What was expected did not appear: ${expected}.`;
+  if (verdict === 'holds' && !asExpected) return `The expected failure did not occur: ${expected}.`;
   const hasBreach = checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach));
   const overlap = verdict === 'violated' && !hasBreach ? decisiveOverlap(checks)?.text : undefined;
   // Where something was worse than the overlap, the outcome begins with that, and the overlap comes later.
@@ -46,8 +46,10 @@ export const reasonOf = ({ verdict, expected, asExpected, checks, outcome, doubt
 const DOUBTS_SHOWN = 10;
 
 /** What `--replay` needs beside the folder: the address of a server that runs already is not stored. */
-export const addedToReplay = ({ topology, infra }: Pick<RunResult, 'topology' | 'infra'>): string =>
-  topology === 'other' ? ` ${infra === 'docker' ? '--stack' : '--server'} … --env …` : '';
+export const addedToReplay = ({ topology, on, infra }: Pick<RunResult, 'topology' | 'on' | 'infra'>): string => {
+  if (on) return ` --on ${on}`;
+  return topology === 'other' ? ` ${infra === 'docker' ? '--stack' : '--server'} … --env …` : '';
+};
 
 /** One line for each try of a run that was repeated. `cwd`: paths are relative to it. */
 export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string[] =>

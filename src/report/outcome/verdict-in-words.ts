@@ -5,9 +5,8 @@ import { type FailureClass, failureClassOf, isTooSlow } from '../../judge/verdic
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { BROKEN_LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { CheckName } from '../../model/failures.ts';
-import { topologyInWords } from '../../model/topology.ts';
 import type { CheckResult, Finding, RunResult, Verdict } from '../../model/verdict.ts';
-import { isCustomLock } from './limits.ts';
+import { isCustomLock, serversInWords } from './limits.ts';
 
 export const VERDICT_WORDS = {
   violated: 'NOT SAFE',
@@ -76,7 +75,7 @@ export const expectedInWords = (run: RunResult): string =>
 
 /** The word, and whether that was expected. `remark` is a clause, or stands in parentheses. */
 export const verdictInWords = (run: RunResult): { readonly word: VerdictWord; readonly remark: string } => {
-  const { verdict, asExpected, accepted, lock, topology } = run;
+  const { verdict, asExpected, accepted, lock } = run;
   const expected = expectedInWords(run);
   const word = verdictWord(run);
   const isForeign = lock === '';
@@ -91,7 +90,7 @@ export const verdictInWords = (run: RunResult): { readonly word: VerdictWord; re
   }
   if (accepted !== undefined) return { word, remark: `${accepted} (${verdict})` };
   if (word === 'DATA SAFE') return { word, remark: 'two were inside, and no update was lost (violated, as expected)' };
-  if (verdict !== 'violated') return { word, remark: isForeign ? '' : `(as expected of a lock on ${topologyInWords(topology)})` };
+  if (verdict !== 'violated') return { word, remark: isForeign ? '' : `(as expected of a lock on ${serversInWords([run])})` };
   return {
     word,
     remark: isForeign
@@ -144,10 +143,10 @@ export const expectedOutcomeInWords = (run: RunResult): string => {
 
 /** Why a violation was expected. Every lock that expires can be held for too long, whatever servers it is on. */
 const whyExpected = (result: RunResult): string => {
-  const { lock, topology } = result;
+  const { lock } = result;
   if (isBrokenOnPurpose(result)) return 'this lock is known to be broken';
   const overlaps = overlapsOf(result);
   const outstayed = overlaps.length > 0 && overlaps.every((finding) => finding.class === 'overrun');
   const ends = SOUND_LOCKS.find(({ name }) => name === lock)?.lease === false ? 'that end with a connection' : 'that expire';
-  return `a weakness of locks ${outstayed ? ends : `on ${topologyInWords(topology)}`}`;
+  return `a limit of locks ${outstayed ? ends : `on ${serversInWords([result])}`}`;
 };

@@ -50,20 +50,20 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ['not tested: crash-restart was not selected. Passed: aof-restart', 'server-restart', [passed('aof-restart')]],
   ['survives: mine', 'failover', [passed('mine', { asked: { question: 'failover' } })]],
   [
-    'limit: holders overlap in crash-restart. Passed: aof-restart. Skipped: aof-slow-disk',
+    'limit: work can run twice at once in crash-restart. Passed: aof-restart. Skipped: aof-slow-disk',
     'server-restart',
     [passed('aof-restart'), failed('crash-restart', { mistakes: [] })],
     [skip('aof-slow-disk')],
   ],
   [
-    'bug: holders overlap in late-release; limit, accepted: holders overlap in pause-holder (fenced)',
+    'bug: work can run twice at once in late-release; limit, accepted: work can run twice at once in pause-holder (fenced)',
     'holder-paused',
     [
       failed('pause-holder', { mistakes: [], asExpected: true, exitCode: 0, accepted: 'fenced' }),
       failed('late-release', { mistakes: ['mutual-exclusion:chained'] }),
     ],
   ],
-  ['cause unknown: holders overlap in lost-connection', 'holder-cut-off', [failed('lost-connection', { causeUnknown: true })]],
+  ['cause unknown: work can run twice at once in lost-connection', 'holder-cut-off', [failed('lost-connection', { causeUnknown: true })]],
   [
     'not tested: cut-off-holder needs renewal. Renew it. Passed, but too mild to tell: cut-off-briefly. Skipped: lost-connection, refused-holder',
     'holder-cut-off',

@@ -17,7 +17,7 @@ import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
 import { dataSurvives, dataTrialsOf, isDataBug } from './data-answers.ts';
-import { effectOfPass, harmOfCaveat, harmOfFailure } from './effects.ts';
+import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
 
@@ -49,6 +49,8 @@ export interface Answer extends QuestionRuns {
   readonly isAccepted: boolean;
   /** Only a caveat keeps it from surviving, such as a lost job that no promise covers. */
   readonly hasOnlyCaveats?: true;
+  /** The invariants gave this pass, and not only the checks of the lock. */
+  readonly isOfData?: true;
   readonly colour: Colour | 'grey';
   /** The outcome in words. */
   readonly label: string;
@@ -128,7 +130,7 @@ const failureIn = (runs: readonly ScoredRun[]): Omit<Answer, keyof QuestionRuns 
     isAccepted,
     colour,
     label: worst.label,
-    effect: harmOfFailure(worst.run).effect,
+    effect: worst.harm,
     parts: joined(sentences, '; '),
   };
 };
@@ -158,7 +160,7 @@ const dataBugIn = (runs: readonly ScoredRun[]) => {
 };
 const checkedInWords = (trials: DataFaultFacts | undefined): string => `checked in ${plural(trials?.held ?? 0, 'trial')}`;
 const NO_DATA_ANSWER = 'a check of the data gave no answer';
-const DATA_SURVIVES = 'the data survives';
+const DATA_SURVIVES = { ...SURVIVES, label: 'the data survives', isOfData: true } as const;
 const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
 
 /** A caveat takes the place of "survives". */
@@ -172,7 +174,7 @@ const withJobNotes = <Row extends Answer>(answer: Row): Row => {
     hasOnlyCaveats: true,
     colour: 'yellow',
     label,
-    effect: harmOfCaveat(label).effect,
+    effect: harmOfCaveat(label).text,
     parts: joined([...notes, ['Scenarios: ', ...answer.parts]], '. '),
   };
 };
@@ -203,15 +205,7 @@ const skipInWords = ({ scenario, lock, reason, hint }: SkippedRun): string =>
     .map((text) => text.replace(/\.$/, ''))
     .join('. ')}`.replaceAll(lock, () => shortLockName(lock));
 
-/** The first clause of the reason, unless the work address would let the scenario run. */
-const skipInShort = ({ scenario, lock, reason, hint }: SkippedRun): string =>
-  `${reason} ${hint}`.includes('$WORK_URL')
-    ? 'needs work that calls $WORK_URL/KEY'
-    : reason
-        .replaceAll(lock, 'your lock')
-        .replace(`${scenario} needs`, 'needs')
-        .replace(`${scenario} `, 'the test ')
-        .replace(/\. .*|(?<=^needs .*), and .*/, '');
+const skipInShort = ({ lock, reason, inShort = reason }: SkippedRun): string => inShort.replaceAll(lock, () => shortLockName(lock));
 
 export const answersOf = ({
   runs,
@@ -280,10 +274,10 @@ export const answersOf = ({
     if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
     const overlaps = data !== undefined && evidence.runs.some(({ word }) => word === 'DATA SAFE');
     if (dataSurvives(data, id) || (overlaps && survives(evidence))) {
-      return { ...row, ...SURVIVES, label: DATA_SURVIVES, ...saying(overlaps ? 'work overlaps without harm' : checkedInWords(trials)) };
+      return { ...row, ...DATA_SURVIVES, ...saying(overlaps ? 'work overlaps, but does no harm' : checkedInWords(trials)) };
     }
     if (data?.withoutLock !== undefined)
-      return { ...row, ...NOT_TESTED, ...saying(trials?.skipped ?? (trials ? NO_DATA_ANSWER : data.withoutLock.replace(/ \(.*/s, ''))) };
+      return { ...row, ...NOT_TESTED, ...saying(trials?.skipped ?? (trials ? NO_DATA_ANSWER : data.withoutLock)) };
     if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...whyOpen(id, evidence) };
     const passed = evidence.runs.filter(hasPassed);
     return { ...row, ...SURVIVES, effect: effectOfPass(passed, id), parts: joined([namesOf(passed), ...gapsIn(evidence)], '. ') };
@@ -305,7 +299,7 @@ const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): An
   const [row, trials] = [{ question: 'two calls run at once', runs, skipped: [], notRun: [] }, dataTrialsOf(data, undefined)];
   if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
   if (!dataSurvives(data, undefined)) return { ...row, ...NOT_TESTED, ...saying(NO_DATA_ANSWER) };
-  return { ...row, ...SURVIVES, label: DATA_SURVIVES, ...saying(checkedInWords(trials)) };
+  return { ...row, ...DATA_SURVIVES, ...saying(checkedInWords(trials)) };
 };
 
 export const OTHER_SCENARIOS = 'other scenarios';

@@ -2,7 +2,7 @@
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault } from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
-import { duration, plural } from '../../model/phrases.ts';
+import { plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -28,11 +28,12 @@ export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean 
     ({ name, verdict: own, findings }) => own !== 'fail' || (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
   );
 
+export const keptInvariants = ({ checks }: RunResult): boolean => checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass');
+
 /** The invariant holds under the fault that caused the overlap. */
 export const isHarmless = (result: RunResult, data: DataFacts | undefined): boolean => {
   const question = result.asked?.question;
-  const isVerified =
-    result.checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass') && !dataTrialsOf(data, question)?.isBroken;
+  const isVerified = keptInvariants(result) && !dataTrialsOf(data, question)?.isBroken;
   return isOnlyOverlap(result) && (isVerified || dataSurvives(data, question));
 };
 
@@ -52,18 +53,13 @@ export const hasUncheckedData = (runs: readonly RunResult[]): boolean =>
   !runs.some(({ checks }) => checks.some(({ name }) => name === 'data')) &&
   runs.some(({ witness, checks }) => witness || checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null));
 
-/** How the data was checked. Empty for a lock that has no data of its own. */
-export const dataInWords = (data: DataFacts | undefined, runs: readonly RunResult[]): string[] => {
-  if (!data) return hasUncheckedData(runs) ? ['Its data was not checked: add --verify-sql QUERY or --verify COMMAND.'] : [];
-  if (data.requests === 0) return ['The data was checked after each scenario. To test two calls at once too, add --load.'];
+/** How the data was checked. `untestedInWords` has the gaps. */
+export const dataInWords = (data: DataFacts): string[] => {
+  if (data.requests === 0) return ['The data was checked after each scenario.'];
+  const detail = data.lockError === undefined ? '' : ` (${data.lockError})`;
   const held = Object.values(data.faults).reduce((sum, facts) => sum + facts.held, 0);
   return [
     `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}${Object.values(data.faults).some(({ isBroken }) => isBroken) ? ', and failed in others' : ''}.`,
-    ...(data.claimKeptFor === undefined
-      ? []
-      : [
-          `No copy took over a killed copy's work within ${duration(data.claimKeptFor)}. If its claim expires later, state that with --ttl.`,
-        ]),
-    ...(data.withoutLock === undefined ? [] : [`Only the data was judged, since ${data.withoutLock.replace(/\.$/, '')}.`]),
+    ...(data.withoutLock === undefined ? [] : [`Only the data was judged, since ${data.withoutLock}${detail}.`]),
   ];
 };

@@ -127,7 +127,7 @@ it('puts each run into one group, the bugs first, and says a bug once', () => {
 
 it('does not call a run safe whose expected violation did not appear', () => {
   const [group] = scorecardOf({ runs: [own('failover', { ...UNPROVED, verdict: 'holds', expected: 'violated' })], skipped: [] }).groups;
-  expect(group).toMatchObject({ name: 'unproved', runs: [{ why: 'What was expected did not appear: violated.' }] });
+  expect(group).toMatchObject({ name: 'unproved', runs: [{ why: 'The expected failure did not occur: violated.' }] });
 });
 
 const renderedAs = async (format: string, runs: readonly RunResult[]): Promise<string> => {
@@ -178,7 +178,7 @@ it('marks a failure of unknown cause among the bugs of the JSON document', async
     { name: 'release', title: expect.any(String), advice: [], scenarios: ['late-release'], runs: [1] },
     {
       name: 'mutual-exclusion:split-brain',
-      title: 'Holders overlap',
+      title: 'Work can run twice at once',
       advice: [],
       causeUnknown: true,
       scenarios: ['split-brain'],

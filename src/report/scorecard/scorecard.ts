@@ -104,17 +104,19 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
   const isAlone = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
   const needsScope = answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
-  const test = facts && testVerdictOf({ facts, runs, answers, isIncomplete, isPart: shard !== undefined });
+  const test = facts && testVerdictOf({ facts, runs, answers, race, isIncomplete, isPart: shard !== undefined });
   const ofTest = test && [
     ...test.objections.map(({ text }) => text),
     ...(facts.data?.withoutLock === undefined && facts.endedBy !== CALLS_IN_TURN ? [test.sweep] : []),
-    ...dataInWords(facts.data, results),
+    ...(facts.data ? dataInWords(facts.data) : []),
+    ...test.untested,
   ];
   return {
     ...(test && { test }),
     headline: test?.headline ?? headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
     scope: {
-      witness: facts?.data?.requests ? witnessInWords(results.filter(({ witness }) => witness !== 'requests')) : witnessInWords(results),
+      // `test` lists what the witness of an application cannot show with its other gaps.
+      witness: witnessInWords(facts ? results.filter(({ witness }) => !witness) : results),
       questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []),
     },
     answers,

@@ -1,15 +1,16 @@
 /** The sentences below the headline of `test`: what to do about the results that are no bugs, and what the table of questions leaves out. */
 
 import { PRECAUTIONS } from '../../model/failures.ts';
-import { duration, plural } from '../../model/phrases.ts';
+import { duration } from '../../model/phrases.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { hasUncheckedData } from './data-answers.ts';
+import { LIMIT_IN_WORDS } from '../outcome/limits.ts';
+import type { Answer } from './answers.ts';
+import { hasUncheckedData, keptInvariants } from './data-answers.ts';
 import { risksOf } from './effects.ts';
 import { caveatInWords, caveatsOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
-const LIMIT = 'A limit is not your fault: a correct lock of this kind has it too.';
 const HARMLESS = 'To make a second run harmless, use an idempotency key, or a fencing token that your database checks.';
 
 /** One paragraph each. */
@@ -26,21 +27,35 @@ export const remediesOf = (runs: readonly ScoredRun[], { data }: TestFacts): str
   const caveat = caveatsOf(runs).find(({ caveat }) => caveat !== 'job repeated');
   return [
     caveat ? `${caveatInWords(caveat)}.` : '',
-    [hasLimit && LIMIT, runsTwice && HARMLESS].filter(Boolean).join(' '),
+    [hasLimit && LIMIT_IN_WORDS, runsTwice && HARMLESS].filter(Boolean).join(' '),
     precautions.size > 0 ? `Optional precautions: ${[...precautions].join('; ')}.` : '',
   ].filter(Boolean);
 };
 
+/** The situations that the lock survives, and in which no invariant has given an answer. */
+export const withoutInvariants = (rows: readonly Answer[]): Answer[] =>
+  rows.filter(({ outcome, isOfData, runs }) => outcome === 'survives' && !isOfData && !runs.every(({ result }) => keptInvariants(result)));
+
+const SITUATIONS_NAMED = 2;
+
 /** Empty if the questions say it all. */
-export const untestedInWords = (runs: readonly RunResult[], { data, sweep: { skipped, leftOut = 0 } }: TestFacts): string[] => {
+export const untestedInWords = (
+  runs: readonly RunResult[],
+  rows: readonly Answer[],
+  { data, sweep: { skipped, leftOut = 0 } }: TestFacts,
+): string[] => {
+  const unverified = data ? withoutInvariants(rows).map(({ question }) => question) : [];
   const gaps = [
+    unverified.length > 0 &&
+      `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of these situations` : `when ${unverified.join(' or ')}`}`,
     !data && hasUncheckedData(runs) && 'your data (add --verify-sql or --verify)',
     data?.requests === 0 && 'two calls at once (add --load)',
-    data?.claimKeptFor !== undefined && `a claim that expires after more than ${duration(data.claimKeptFor)} (state it with --ttl)`,
+    data?.claimKeptFor !== undefined &&
+      `a retry of a dead worker's call after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,
     !data?.requests && runs.some(({ witness }) => witness === 'requests') && 'the work itself (let it call $WORK_URL/KEY)',
     runs.some(({ lockNotFound }) => lockNotFound) && 'releases and renewals (the lock was not found on the servers)',
-    skipped !== undefined && (data?.withoutLock === undefined ? 'a fault at each request' : 'the lock itself'),
-    leftOut > 0 && `faults at ${plural(leftOut, 'request')} (use \`hunt\`)`,
+    skipped !== undefined && (data?.withoutLock === undefined ? "a delay or an error in each of the lock's requests" : 'the lock itself'),
+    leftOut > 0 && `delays and errors in ${leftOut} of the lock's requests (use \`hunt\`)`,
   ].filter(Boolean);
   return gaps.length > 0 ? [`Not tested: ${gaps.join('; ')}.`] : [];
 };

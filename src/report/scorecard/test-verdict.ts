@@ -2,18 +2,20 @@
 
 import { basename } from 'node:path';
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
+import { harmOf } from '../../judge/verdict/mistakes.ts';
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
+import { RISKS } from '../../model/failures.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { ALL_SCENARIOS, DATA_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import { shellWords } from '../text/shell-words.ts';
 import type { Answer } from './answers.ts';
 import { dataTrialsLeft, isDataBug, isJobBug } from './data-answers.ts';
-import { harmOfFailure, RISKS, risksOf } from './effects.ts';
+import { risksOf } from './effects.ts';
 import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
-import { remediesOf, untestedInWords } from './test-notes.ts';
+import { remediesOf, untestedInWords, withoutInvariants } from './test-notes.ts';
 
 /** A reason for a red test that no single run shows. */
 export interface TestObjection {
@@ -44,6 +46,8 @@ interface TestResults {
   readonly facts: TestFacts;
   readonly runs: readonly ScoredRun[];
   readonly answers: readonly Row[];
+  /** The row for two calls at once. */
+  readonly race: Answer | undefined;
   /** An error or a signal has ended the command. */
   readonly isIncomplete: boolean;
   /** Other machines make the other runs. */
@@ -75,7 +79,9 @@ const workLeft = ({
   sweep: { requests, trials, tried, doubt, skipped },
 }: TestFacts): TestObjection[] => {
   const ofSweep =
-    requests === 0 ? 'the faults at single requests' : tried < trials && `${plural(trials - tried, 'fault')} at single requests`;
+    requests === 0
+      ? "delays and errors in the lock's requests"
+      : tried < trials && `${trials - tried} of the delays and errors in the lock's requests`;
   const ofData = dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'check')} of the data`] : [];
   const scenarios = unfinished.filter((name) => name !== endedBy).length;
   const ofScenarios = unfinished.includes(ALL_SCENARIOS) ? [ALL_SCENARIOS] : scenarios > 0 ? [plural(scenarios, 'scenario')] : [];
@@ -91,11 +97,10 @@ const workLeft = ({
   );
 };
 
-const sweepInWords = ({ requests, leftOut = 0, trials, tried, skipped }: TestFacts['sweep']): string => {
-  if (skipped !== undefined) return `The test of single requests was left out: ${skipped}.`;
-  if (requests === 0) return 'The test of single requests did not begin.';
-  const rest = leftOut > 0 ? ` It left out ${plural(leftOut, 'more request')}: use \`hunt\`.` : '';
-  return `The test injected ${tried === trials ? '' : `${tried} of `}${plural(trials, 'fault')} at ${plural(requests, 'request')} of the lock.${rest}`;
+const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']): string => {
+  if (skipped !== undefined) return `The test that delays or fails each request was left out: ${skipped}.`;
+  if (requests === 0) return 'The test that delays or fails each request did not begin.';
+  return `The test tried ${tried === trials ? '' : `${tried} of `}${plural(trials, 'way')} to delay or fail ${plural(requests, 'request')} of the lock.`;
 };
 
 /** A question that the lock has survived by chance would make the pinned test flaky. */
@@ -114,15 +119,25 @@ const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => 
     : { replay: shellWords(['npx', 'redlock-chaos', 'run', '--replay', `.redlock-chaos/${basename(folder)}`, ...options]) };
 };
 
+/** The data survives only in the rows that say so. */
+const survivalInWords = (tested: readonly Answer[], isAll: boolean, { data }: TestFacts): string => {
+  const ofData = tested.filter(({ isOfData }) => isOfData).length;
+  const situations = `${isAll ? 'all' : 'the'} ${plural(tested.length, 'tested situation')}`;
+  if (ofData === tested.length) return `Your data survives ${situations}`;
+  if (ofData > 0) return `Your data survives ${plural(ofData, 'situation')}, and your lock ${tested.length - ofData} more`;
+  return `Your lock survives ${situations}${data && withoutInvariants(tested).length === 0 ? ', and your invariants held' : ''}`;
+};
+
 /** What a green test does not promise. Empty if no question was tested. */
-const risksInWords = ({ answers, runs, facts }: TestResults): string[] => {
-  const tested = answers.filter(({ outcome }) => outcome !== 'not-tested');
+const risksInWords = ({ answers, race, runs, facts }: TestResults): string[] => {
+  const rows = [...(race ? [race] : []), ...answers];
+  const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
   const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
   const situations = plural(tested.length, 'tested situation');
   const risks = risksOf(harmed.length > 0 ? harmed.flatMap((row) => row.runs) : runs);
   const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
   if (harmed.length > 0) return [`${canHappen} in ${harmed.length} of ${situations}`];
-  const survives = `Your ${facts.data ? 'data' : 'lock'} survives ${tested.length === answers.length ? 'all' : 'the'} ${situations}`;
+  const survives = survivalInWords(tested, tested.length === rows.length, facts);
   return [...(tested.length > 0 ? [survives] : []), ...(risks.length > 0 ? [`${canHappen} in other scenarios`] : [])];
 };
 
@@ -132,7 +147,7 @@ const bugsInWords = (bugs: readonly ScoredRun[], { ignored }: TestFacts): string
   const count = plural(new Set(mistakes.map(({ title }) => title)).size + unnamed.length, 'bug');
   if (mistakes.some(isDataBug)) return `Your data can go wrong: the application has ${count}`;
   const ofJobs = bugs.find((run) => run.mistakes.some(isJobBug));
-  if (ofJobs) return `Your jobs can ${harmOfFailure(ofJobs).risk}: the application or its queue has ${count}`;
+  if (ofJobs) return `Your jobs can ${harmOf(ofJobs.result).risk}: the application or its queue has ${count}`;
   return `Your lock ${exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working'}: it has ${count}`;
 };
 
@@ -149,7 +164,7 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
     bugs.length > 0 && bugsInWords(bugs, facts),
     unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
     slow.length > 0 && `Your lock is too slow in ${plural(slow.length, 'run')}`,
-    unmet.length > 0 && `Your lock must survive ${list(unmet.map(({ id }) => id))}, and does not`,
+    unmet.length > 0 && `Your lock fails --require ${unmet.map(({ id }) => id).join(',')}`,
   ].filter(Boolean);
   if (failures.length > 0) return { colour: 'red', parts: [failures.join('. ')] };
   const ignored = facts.ignored.filter((name) => runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)));
@@ -178,6 +193,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     remedies: remediesOf(runs, facts),
     untested: untestedInWords(
       runs.map(({ result }) => result),
+      results.answers,
       facts,
     ),
     sweep: sweepInWords(facts.sweep),

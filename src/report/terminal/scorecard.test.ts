@@ -57,21 +57,22 @@ it('begins with what is wrong with this lock, and what to change', () => {
      ? latency  INCONCLUSIVE  The lock was never wanted by two at once.
 
      What if
-     ! the work outlasts the lease  missing precaution: holders overlap in long-work
+     ! the work outlasts the lease  missing precaution: work can run twice at once in
+                                    long-work
      – the holder dies              not tested: kill-holder was not selected
-     ✗ the holder is paused         bug: a holder's key is removed or changed in late-release
+     ✗ the holder is paused         bug: a worker frees or changes another's lock in
+                                    late-release
      – the holder is cut off        not tested: needs --on single
-     ✗ a request is slow or lost    bug: a holder's key is removed or changed in
-                                    delayed-release; missing precaution: holders overlap in
-                                    latency. No proof: latency. Skipped: even-quorum
+     ✗ a request is slow or lost    bug: a worker frees or changes another's lock in
+                                    delayed-release; missing precaution: work can run twice at
+                                    once in latency. No proof: latency. Skipped: even-quorum
      – a server restarts            not tested: needs --on single
-     ! the servers fail over        limit: holders overlap in split-brain
+     ! the servers fail over        limit: work can run twice at once in split-brain
      – a clock jumps                not tested: needs --on single
      – a deploy stops the holder    not tested: deploy was not selected
      – the work fails               not tested: work-fails was not selected
      ✓ other scenarios              passed: baseline
-       A limit is no sign of a bug in your code: even a correct lock of this kind can fail
-       there.
+       A limit is not your fault: a correct lock of this kind has it too.
        --verbose explains each run and each skip.
 
      Where no lock of this kind is safe, use a fencing token that the resource checks, or a
@@ -88,10 +89,10 @@ it('begins with what is wrong with this lock, and what to change', () => {
 
 it('finds no bug in a correct lock, and explains on demand what no such lock survives', () => {
   expect(card([SAFE, OF_ITS_KIND])).toMatch(
-    /No bug found in your lock, but 1 of 2 runs hit a limit.*! the servers fail over +limit: holders overlap in split-brain\n.*A limit is no sign of a bug/s,
+    /No bug found in your lock, but 1 of 2 runs hit a limit.*! the servers fail over +limit: work can run twice at once in split-brain\n.*A limit is not your fault/s,
   );
   expect(card([SAFE, OF_ITS_KIND])).not.toContain('NOT SAFE');
-  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*no sign of a bug.*\n ✗ split-brain {2}NOT SAFE {2}c3 got the lock/);
+  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*not your fault.*\n ✗ split-brain {2}NOT SAFE {2}c3 got the lock/);
 });
 
 it('prints the options that accept the limits, once no bug is left that they would accept too', () => {
@@ -142,7 +143,7 @@ it('recommends no consensus system to a lock on etcd', () => {
 
 it('what is accepted is no danger, and says why', () => {
   const accepted = { ...BAD, asExpected: true, exitCode: 0, accepted: 'jobs are idempotent' };
-  expect(card([accepted, SAFE])).toMatch(/bug, accepted: holders overlap in failover \(jobs are\s+idempotent\)\n/);
+  expect(card([accepted, SAFE])).toMatch(/bug, accepted: work can run twice at once in failover\s+\(jobs are\s+idempotent\)\n/);
   expect(card([accepted, SAFE], true)).toMatch(/✓ failover +ACCEPTED +jobs are idempotent\. c3 got the lock/);
 });
 
@@ -215,9 +216,9 @@ it('marks a scenario that fails by chance, unless the lock has a mistake of its 
       { ...PLAIN, width: 200 },
     );
   expect(shown(SAFE)).toContain('passed: baseline, switch (varies between runs)\n');
-  expect(shown(OF_ITS_KIND)).toContain('limit: holders overlap in switch (varies between runs).');
+  expect(shown(OF_ITS_KIND)).toContain('limit: work can run twice at once in switch (varies between runs).');
   expect(shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' })).toMatch(
-    /limit, accepted: holders overlap in switch \(varies between runs\) \(a\s+grant\s+is\s+lost\)/,
+    /limit, accepted: work can run twice at once in switch \(varies between runs\) \(a\s+grant\s+is\s+lost\)/,
   );
   expect(shown(OF_ITS_KIND, true)).toMatch(/only\s+in\s+some\s+runs/);
   expect(shown({ ...BAD, mistakes: ['release'] })).not.toContain('varies');

@@ -1,6 +1,7 @@
 /** The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the table of questions. */
 
 import { basename } from 'node:path';
+import { LIMIT_IN_WORDS } from '../outcome/limits.ts';
 import type { SkippedRun } from '../report.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
@@ -77,9 +78,7 @@ export const headlineLines = ({ headline, scope }: Scorecard, style: Style): str
 ];
 
 const footnotes = ({ groups, skipped }: Scorecard): string[] => [
-  ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit'))
-    ? ['A limit is no sign of a bug in your code: even a correct lock of this kind can fail there.']
-    : []),
+  ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit')) ? [LIMIT_IN_WORDS] : []),
   ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction) ? ['--verbose explains each run and each skip.'] : []),
 ];
 

@@ -12,7 +12,7 @@ it('tells of each run, each skipped one, and how long they took', () => {
     "
      SUMMARY
        scenario  lock      verdict        time  what happened
-     ✓ failover  sentinel  KNOWN UNSAFE  8.1 s  holders overlap: a weakness of locks on Sentinel
+     ✓ failover  sentinel  KNOWN UNSAFE  8.1 s  work can run twice at once: a limit of locks on Sentinel
      ✗ failover  redlock   INCONCLUSIVE  8.1 s  unexpected (should be: holds)
      – failover  single    skipped              failover tells no story of single: there is nothing to
                                                 fail over to
@@ -51,7 +51,7 @@ it.each([60, 70, 100])('keeps to %i columns and loses no word', (width) => {
     const text = renderSummary(runs, [SKIPPED], { ...PLAIN, width });
     for (const line of text.split('\n')) expect(widthOf(line), line).toBeLessThanOrEqual(width);
     expect(text.replaceAll(/\s+/g, ' ')).toContain('nothing to fail over to');
-    expect(text.replaceAll(/\s+/g, '')).toMatch(/holdersoverlap|violated:mutual-exclusion:split-brain/);
+    expect(text.replaceAll(/\s+/g, '')).toMatch(/workcanruntwice|violated:mutual-exclusion:split-brain/);
   }
 });
 
@@ -88,7 +88,7 @@ it('counts an even number of trials, and one that failed by everything, as they 
   const took = (took: number, more: Parameters<typeof result>[0] = {}) =>
     result({ phases: [{ name: 'workload', ok: true, summary: '', took }], ...more });
   expect(renderSummary([took(4_000), took(1_000), took(2_000), took(40_000)], [], PLAIN)).toMatch(
-    /KNOWN UNSAFE +4 of 4 +3\.0 s +holders overlap/,
+    /KNOWN UNSAFE +4 of 4 +3\.0 s +work can run/,
   );
   const others = (['inconclusive', 'unavailable', 'unknown', 'holds'] as const).map((verdict) => took(1, { verdict, asExpected: false }));
   const text = renderSummary([...others, took(1), took(1)], [], { ...PLAIN, width: 60, color: true });

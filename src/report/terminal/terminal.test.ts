@@ -57,7 +57,7 @@ const INCONCLUSIVE: Partial<RunResult> = {
   exitCode: 3,
   checks: [
     check('mutual-exclusion', 'pass', 'holds compared', '3, none overlap'),
-    check('coverage', 'inconclusive', 'faults that met a live lock', '0 of 1', [
+    check('coverage', 'inconclusive', 'faults while the lock was in use', '0 of 1', [
       { check: 'coverage', text: 'kill redis-6 met no live lock.', contenders: [], lines: [12], counts: false },
     ]),
   ],
@@ -94,7 +94,7 @@ describe('the report of a failover', () => {
        ✗ ledger            4 writes acknowledged              3 stored, 1 lost
        ✓ grant             least time left                    5.93 s
        ✓ liveness          from promotion to its first grant  0.1 s
-       ✓ coverage          faults that met a live lock        2 of 2
+       ✓ coverage          faults while the lock was in use   2 of 2
 
        WHY
          c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to 6.70 s.
@@ -106,7 +106,7 @@ describe('the report of a failover', () => {
          consensus system.
          Which lock to use instead: docs/which-lock.md
 
-         Verdict  KNOWN UNSAFE: a weakness of locks on Sentinel (violated, as expected: exit 0)
+         Verdict  KNOWN UNSAFE: a limit of locks on Sentinel (violated, as expected: exit 0)
          History  .redlock-chaos/1201-0412-failover-sentinel-7f3a/history.jsonl   58 lines
       "
     `);
@@ -144,7 +144,8 @@ describe('the report of a failover', () => {
        v grant             least time left: 5.93 s
        v liveness          from promotion to its first grant:
                            0.1 s
-       v coverage          faults that met a live lock: 2 of 2
+       v coverage          faults while the lock was in use: 2 of
+                           2
 
        WHY
          c1 got lock:orders on redis-6 at 0.70 s. Its lease ran to
@@ -161,7 +162,7 @@ describe('the report of a failover', () => {
          Which lock to use instead: docs/which-lock.md
 
          Verdict  KNOWN UNSAFE:
-                  a weakness of locks on Sentinel (violated, as
+                  a limit of locks on Sentinel (violated, as
                   expected: exit 0)
          History  .redlock-chaos/1201-0412-failover-sentinel-7f3a/history.jsonl
                   58 lines
@@ -217,29 +218,29 @@ describe('the report', () => {
   });
 
   it.each<[string, Partial<RunResult>]>([
-    ['KNOWN UNSAFE: a weakness of locks on independent Redis (violated, as expected: exit 0)', { topology: 'independent' }],
+    ['KNOWN UNSAFE: a limit of locks on independent Redis (violated, as expected: exit 0)', { topology: 'independent' }],
     [
-      'KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)',
+      'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
       { checks: [check('mutual-exclusion', 'fail', '', '', [OVERRUN])] },
     ],
     ['DATA SAFE: two were inside, and no update was lost (violated, as expected)', { checks: fenced({ fencedOff: 1 }) }],
     // Nobody came late: that it would have been turned away was not seen.
-    ['KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)', { checks: fenced({ fencedOff: 0 }) }],
+    ['KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)', { checks: fenced({ fencedOff: 0 }) }],
     [
       'DATA SAFE: two were inside, and no update was lost (violated, as expected)',
       { checks: [...lostSignalCheck(0), ...fenced({ fencedOff: 0 })] },
     ],
     [
-      'KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)',
+      'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
       { checks: [...lostSignalCheck(1), ...fenced({ fencedOff: 0 })] },
     ],
-    ['KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)', { checks: fenced({ fencedOff: 1, lost: 1 }) }],
+    ['KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)', { checks: fenced({ fencedOff: 1, lost: 1 }) }],
     [
-      'KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)',
+      'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
       { checks: [...fenced({ fencedOff: 1 }), check('release', 'fail', '', '')] },
     ],
     ['DATA SAFE: two were inside, and no update was lost (violated, as expected)', { checks: fenced({ rolledBack: 1 }) }],
-    ['KNOWN UNSAFE: a weakness of locks that expire (violated, as expected: exit 0)', { checks: fenced({ rolledBack: 1, lost: 1 }) }],
+    ['KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)', { checks: fenced({ rolledBack: 1, lost: 1 }) }],
     ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds', checks: fenced({ fencedOff: 1 }) }],
     ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds' }],
     [
@@ -267,7 +268,7 @@ describe('the report', () => {
 
   it('opens up what is unsure, with doubts and what was expected', () => {
     const text = render(holding(), INCONCLUSIVE);
-    expect(text).toContain(' ? coverage          faults that met a live lock  0 of 1\n     kill redis-6 met no live lock. (line 12)');
+    expect(text).toContain(' ? coverage          faults while the lock was in use  0 of 1\n     kill redis-6 met no live lock. (line 12)');
     expect(text).toContain(' DOUBTS\n   kill redis-6 met no live lock.\n');
     expect(text).toContain('Verdict  INCONCLUSIVE  (expected: holds)');
   });

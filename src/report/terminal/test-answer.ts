@@ -1,6 +1,7 @@
 /** The answer of `test` on one screen: the bugs, what each fault does to the work, and the headline. `--verbose` prints the scorecard instead. */
 
 import { grouped } from '../../model/grouped.ts';
+import { processOf } from '../../model/life.ts';
 import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
@@ -44,8 +45,10 @@ const rowsOf = ({ table, headline }: Scorecard): AnswerRow[] => {
 
 const failureLines = (group: Group, ignored: readonly string[], style: Style): string[] => {
   const entries = group.entries.filter(({ mistake }) => mistake?.kind !== 'bug' || !ignored.includes(mistake.name));
+  const task = entries.flatMap(({ mistake }) => mistake?.breach?.proof ?? []).find(({ actor }) => actor !== processOf(actor))?.actor;
+  const ofTask = task === undefined ? '' : `; ${task} is a task in ${processOf(task)}`;
   return drawGroup(
-    { ...group, entries, title: `${group.title} (c1, c2, ... are copies of your program)` },
+    { ...group, entries, title: `${group.title} (c1, c2, ... are copies of your program${ofTask})` },
     { namesScenarios: false },
     style,
   );

@@ -133,6 +133,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     scenario: plan.scenario.name,
     lock: plan.lock.name,
     topology: plan.topology,
+    ...(deployment.usersServers?.kind === 'mysql' && { on: 'mysql' }),
     infra,
     seed,
     ...(trial !== undefined && { trial }),

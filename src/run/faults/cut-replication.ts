@@ -37,7 +37,7 @@ export const cutReplication = defineFault({
       ...blackHole(links, 'cut-replication', direction, () => proveReplicationCut(primary, replicas, usual, context)),
       targets: links.map(({ name }) => name),
       nodes: [primary.name, ...replicas.map(({ name }) => name)],
-      words: `cut ${primary.name} ${direction === 'both' ? '<>' : '>'} ${list(replicas.map(({ name }) => name))}`,
+      words: `cut replication ${to ? `to ${list(to)}` : `from ${primary.name}`}${direction === 'both' ? ', both ways' : ''}`,
     };
   },
 });

@@ -18,7 +18,7 @@ export const stopContender = defineFault({
   parameters,
   async aim({ contender }, context) {
     const { contenders } = context;
-    return aimAtContenders(context, contender, 'stop', (name) => {
+    return aimAtContenders(context, contender, 'pause', (name) => {
       mustRun(context, name);
       const settled = async (wanted: (state: string) => boolean): Promise<readonly string[]> => {
         const all = async (): Promise<true | undefined> => contenders.states(name).every(wanted) || undefined;

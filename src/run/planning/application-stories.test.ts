@@ -21,7 +21,7 @@ const QUEUE: Application = {
 const storiesOf = (application: Application, on: TopologyKind) =>
   Object.entries(APPLICATION_STORIES).flatMap(([name, tell]) => {
     const story = tell(application, on);
-    return typeof story === 'object' ? [{ name, story }] : [];
+    return story && 'steps' in story ? [{ name, story }] : [];
   });
 
 const questionsOf = (application: Application, on: TopologyKind): Set<string> =>
@@ -74,7 +74,9 @@ it('never keeps a holder past a lease that is not renewed, unless that is the te
 });
 
 it('does not take a timeout of the client for a pass of long work', () => {
-  expect(APPLICATION_STORIES['long-work']?.({ ...QUEUE, hangsUpAfter: 3_000 }, 'single')).toMatch(/gives up its call .* after 3.0 s/);
+  expect(APPLICATION_STORIES['long-work']?.({ ...QUEUE, hangsUpAfter: 3_000 }, 'single')).toMatchObject({
+    why: expect.stringMatching(/gives up its call .* after 3.0 s/),
+  });
 });
 
 const lateRenewalsOf = (application: Application, on: TopologyKind) =>

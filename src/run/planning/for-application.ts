@@ -1,8 +1,8 @@
 /** Chooses the story of a built-in scenario for an application, whose copies the test cannot direct. */
 
 import { applicationOf } from '../../model/custom-lock.ts';
-import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
+import { type Objection, UnfitError } from '../../model/objection.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { APPLICATION_STORIES } from '../application/stories/application-stories.ts';
@@ -14,14 +14,17 @@ export interface ApplicationStory {
   readonly story: Story;
 }
 
-const DIRECTS_MOVES = 'directs the moves of each contender, and an application decides them itself. Test its lock in a small program too';
+const NEEDS_PROGRAM: Objection = {
+  why: 'must decide when each copy asks for the lock, and an application decides that itself. Test its lock in a small program too',
+  inShort: 'needs the lock in a small program (see `init`)',
+};
 
 /** The story, or the reason why there is none. A single server starts sooner than several, so it is used where it will do. */
-const ownStoryOf = ({ name }: Scenario, lock: LockDefinition): ApplicationStory | string | undefined => {
+const ownStoryOf = ({ name }: Scenario, lock: LockDefinition): ApplicationStory | Objection | undefined => {
   const application = applicationOf(lock.customLock?.traits);
   for (const topology of lock.topologies.toReversed()) {
     const story = application && (APPLICATION_STORIES[name]?.(application, topology) ?? slowCopyStory(name, application));
-    if (story !== undefined) return typeof story === 'string' ? story : { topology, story };
+    if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
   return undefined;
 };
@@ -38,7 +41,7 @@ export const applicationStoryOf = (scenario: Scenario, lock: LockDefinition, cho
   const application = applicationOf(lock.customLock?.traits);
   if (!application || chosen === undefined) return undefined;
   const own = ownStoryOf(scenario, lock);
-  if (typeof own === 'object') return own;
+  if (own && 'story' in own) return own;
   if (chosen === 'by-name' && (own === undefined || !application.callsWork)) return undefined;
-  throw new UsageError(`${scenario.name} ${own ?? DIRECTS_MOVES}`);
+  throw new UnfitError(scenario.name, own ?? NEEDS_PROGRAM);
 };

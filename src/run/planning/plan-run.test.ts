@@ -118,7 +118,7 @@ describe('planRun', () => {
     [{ thresholds: ['wait.p99 < soon'] }, /cannot be read/],
     // @ts-expect-error a file may name any kind
     [{ steps: [inject({ kind: 'kil', nodes: 'redis-1' })] }, /unknown fault: kil/],
-    [{ steps: [inject({ kind: 'isolate-primary' })] }, /takes away the primary, and independent Redis has no server that could replace it/],
+    [{ steps: [inject({ kind: 'isolate-primary' })] }, /takes away the primary, and independent Redis has no replacement for it/],
     [{ steps: [inject({ kind: 'latency', nodes: 'redis-1', latency: -1 })] }, /fault latency: latency/],
     [{ steps: [inject({ kind: 'step-clock', nodes: 'all', by: 10 })] }, /at least 100 ms/],
   ])('refuses %# before anything starts', (more, message) => {

@@ -11,7 +11,7 @@ const WORKER = ['--on', 'single', '--contenders', '2', ...pythonOf('celery'), ..
 describe.skipIf(!isPrepared('celery/lib'))('a Celery worker', () => {
   it("has its lock found among its broker's keys, and passes", async () => {
     const { runs, said } = await runService('baseline', ...WORKER);
-    expect(said).toMatch(/takes import-lock:news with SET NX: .* Its requests are the witness/);
+    expect(said).toMatch(/takes import-lock:news with SET NX: .* Its requests show who holds the lock/);
     expectRuns(runs, [{ verdict: 'holds' }]);
   });
 

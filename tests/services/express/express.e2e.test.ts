@@ -10,7 +10,7 @@ const SHOP = ['--on', 'single', '--env', 'PORT={listen}', ...SHIP, ...MESSAGES, 
 describe.skipIf(!isPrepared('express/node_modules'))('an Express shop', () => {
   it('passes', async () => {
     const { runs, said } = await runService('baseline', ...SHOP);
-    expect(said).toMatch(/takes mutex:order:\* .* Its log is the witness/);
+    expect(said).toMatch(/takes mutex:order:\* .* Its log shows who holds the lock/);
     expectRuns(runs, [{ verdict: 'holds' }]);
   });
 

@@ -9,7 +9,7 @@ const SHOP = [...pythonOf('fastapi'), '-m', 'uvicorn', '--app-dir', pathOf('fast
 describe.skipIf(!isPrepared('fastapi/lib'))('a FastAPI shop', () => {
   it('has its lock found beside its cache, and survives a delayed release', async () => {
     const { runs, said } = await runService('delayed-release', '--on', 'single', ...SHIP, ...SHOP);
-    expect(said).toMatch(/takes order:\* with SET NX: lease 3\.0 s, .* Its log is the witness/);
+    expect(said).toMatch(/takes order:\* with SET NX: lease 3\.0 s, .* Its log shows who holds the lock/);
     expect(said).not.toContain('It also locks');
     expectRuns(runs, [{ verdict: 'holds' }]);
   });

@@ -117,7 +117,7 @@ export class GrantTimes {
     // Without recorded answers, the grant may be the old primary's.
     const nextGrant = this.#lastGrant.answers.length > 0 ? 'its first' : 'the next';
     if (afterPromotion !== undefined) return { what: `from promotion to ${nextGrant} grant`, value: duration(millis(afterPromotion)) };
-    if (afterHealing !== undefined) return { what: 'first grant after the last healing', value: duration(millis(afterHealing)) };
+    if (afterHealing !== undefined) return { what: 'first grant after the last fault', value: duration(millis(afterHealing)) };
     return { what: 'longest stretch without a grant', value: duration(millis(this.#longestWait)) };
   }
 }

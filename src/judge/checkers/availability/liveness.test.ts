@@ -37,7 +37,7 @@ describe('liveness', () => {
 
   it('tells how soon after the last healing the lock worked again', () => {
     const story = new HistoryBuilder().turn('c1').fault('cut', 'healed').turn('c2').fault('kill', 'healed').wait(250).turn('c3');
-    expect(check(story)).toMatchObject({ verdict: 'pass', measured: { what: 'first grant after the last healing' } });
+    expect(check(story)).toMatchObject({ verdict: 'pass', measured: { what: 'first grant after the last fault' } });
     expect(Number(check(story).values['firstGrantAfterHealingMillis'])).toBeGreaterThanOrEqual(250);
   });
 
@@ -148,7 +148,7 @@ describe('liveness', () => {
     const detail = '3 of 25 grants within 30000 ms after everything was healed';
     expect(check(story.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail }))).toMatchObject({
       measured: { what: 'working to the end', value: 'no' },
-      findings: [{ text: 'The lock stopped working, and no fault had met it: 3 of 25 grants came in 30 s.' }],
+      findings: [{ text: 'The lock stopped working, and no fault had hit it: 3 of 25 grants came in 30 s.' }],
     });
   });
 

@@ -99,7 +99,7 @@ export class Liveness implements Checker {
       check: this.name,
       text: this.#hadFaults
         ? `The lock ${why === undefined ? 'did not work again' : 'was not seen to work again'}: ${detail}.`
-        : `The lock ${why === undefined ? 'stopped working' : 'was not seen to go on working'}, and no fault had met it: ${seen} of ${wanted} grants came${within > 0 ? ` in ${duration(within)}` : ''}.`,
+        : `The lock ${why === undefined ? 'stopped working' : 'was not seen to go on working'}, and no fault had hit it: ${seen} of ${wanted} grants came${within > 0 ? ` in ${duration(within)}` : ''}.`,
       contenders: [],
       lines: [...this.#missedSteps, line],
       counts: why === undefined,

@@ -65,7 +65,7 @@ describe('lost-signal', () => {
     const early = check(leaves(new HistoryBuilder().acquireAndEnter('c1').wait(300)));
     expect(early.values).toMatchObject({ lost: 0, told: 0, early: 1 });
     expect(early.findings[0]?.text).toMatch(/^c1 was told that it had lost lock:orders 69\d ms before its lease ended\.$/);
-    expect(early.measured.value).toBe('1 told so too early');
+    expect(early.measured.value).toBe('1 notified too early');
   });
 
   it('has nothing to tell where nobody lost anything', () => {

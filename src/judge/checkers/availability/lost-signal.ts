@@ -99,8 +99,8 @@ export class LostSignal implements Checker {
     const notifiedWithin = this.#longest === undefined ? [] : [`told within ${duration(this.#longest)}`];
     if (this.#never === 1 && this.#told === 0 && this.#early === 0) return 'no lost signal before its exit';
     const never = this.#never === 0 ? [] : [`${this.#never} without a lost signal`];
-    const early = this.#early === 0 ? [] : [`${this.#early} told so too early`];
-    return [...never, ...notifiedWithin, ...early].join(', ') || 'nothing to tell';
+    const early = this.#early === 0 ? [] : [`${this.#early} notified too early`];
+    return [...never, ...notifiedWithin, ...early].join(', ') || 'no loss to report';
   }
 
   conclude() {

@@ -85,7 +85,7 @@ describe('thresholds', () => {
     for (const limit of ['wait.p99 < 1 s', 'rate > 0.01 /s', 'lost.max < 1 s', 'recovery.max < 1 s'])
       expect([limit, check(new HistoryBuilder(), limit)]).toMatchObject([
         limit,
-        { verdict: 'info', measured: { value: '1 limit, nothing to measure' } },
+        { verdict: 'info', measured: { value: '1 threshold, nothing to measure' } },
       ]);
     expect(check(late(), 'wait.p99 < 9 s', 'lost.max < 1 s').measured.value).toBe('1 limit kept, 1 with nothing to measure');
     expect(check(late(), 'wait.p99 < 9 ms', 'lost.max < 1 s').measured.value).toBe('1 of 2 missed, 1 with nothing to measure');

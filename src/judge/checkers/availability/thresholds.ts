@@ -99,11 +99,11 @@ export class ThresholdsCheck implements Checker {
 
 /** A limit without a measurement is neither met nor missed. */
 const limitsInWords = ({ limits, met, missed }: Readonly<Record<'limits' | 'met' | 'missed', number>>): string => {
-  if (limits === 0) return 'no limit set';
+  if (limits === 0) return 'no threshold set';
   const unmeasured = limits - met - missed;
   const rest = unmeasured > 0 ? `, ${unmeasured} with nothing to measure` : '';
   if (missed > 0) return `${missed} of ${limits} missed${rest}`;
-  return met > 0 ? `${plural(met, 'limit')} kept${rest}` : `${plural(limits, 'limit')}, nothing to measure`;
+  return met > 0 ? `${plural(met, 'limit')} kept${rest}` : `${plural(limits, 'threshold')}, nothing to measure`;
 };
 
 /** Undefined if there was nothing to measure. */

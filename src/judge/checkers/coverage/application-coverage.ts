@@ -90,7 +90,7 @@ export class ApplicationCoverage implements CoverageRule {
 
   outcomeOf(fault: FaultSpan): FaultOutcome {
     const met = (effectsOf(fault.kind).silencesNode ? this.#detained : this.#run.holds.all).some((hold) => meets(fault, hold));
-    return { met, gap: met ? undefined : `"${fault.words}" met no copy at work.` };
+    return { met, gap: met ? undefined : `"${fault.words}" came while no copy was working.` };
   }
 
   /** Undefined if the hold has tested the lock. */
@@ -120,7 +120,7 @@ export class ApplicationCoverage implements CoverageRule {
     if (hold.endAt - from < needed) return this.#tooShortInWords(hold, from, needed);
     return this.#hadRival(tested, from)
       ? undefined
-      : `No server answered another copy while ${copyOf(hold)} held ${hold.key}, so no rival had its chance.`;
+      : `No server answered another copy while ${copyOf(hold)} held ${hold.key}, so none could have taken the lock.`;
   }
 
   get #hasSlowCopy(): boolean {
@@ -209,7 +209,7 @@ export class ApplicationCoverage implements CoverageRule {
       hold.endAt > from ? `${span(from, hold.endAt)}${faults.all.length > 0 ? ' after the fault' : ''}` : 'no longer than the fault';
     const remedy =
       begin.witness !== 'work'
-        ? 'Let its work call $WORK_URL/KEY, so that the test can keep it inside.'
+        ? 'Let its work call $WORK_URL/KEY, so that the test can prolong it.'
         : this.#endOf(hold) !== 'finished'
           ? 'Its client gave up the call to the work address: raise that timeout.'
           : 'Its lease is not renewed, so the test could not keep it longer: use a longer lease.';

@@ -75,7 +75,7 @@ describe("a fault on one contender's own link", () => {
       values: { met: 0 },
       findings: [
         {
-          text: '"cut c1>redis-1" met no live lock: c1 neither held nor asked for it. In a scenario file, aim it at a holder with `when: { on: event, type: enter }`.',
+          text: '"cut c1>redis-1" came while the lock was not in use: c1 neither held nor asked for it. In a scenario file, aim it at a holder with `when: { on: event, type: enter }`.',
         },
       ],
     });

@@ -117,8 +117,8 @@ export class FaultOnWork {
   get whyUntested(): string | undefined {
     const { words, provedAt } = this.fault;
     if (this.#unstarted.length > 0)
-      return `"${words}" met nobody at work: ${list(this.#unstarted)} had not been let in yet. ${AIM_AT_A_HOLDER}`;
-    if (!this.met) return `"${words}" met nobody at work. ${AIM_AT_A_HOLDER}`;
+      return `"${words}" came while no copy was working: ${list(this.#unstarted)} had not been let in yet. ${AIM_AT_A_HOLDER}`;
+    if (!this.met) return `"${words}" came while no copy was working. ${AIM_AT_A_HOLDER}`;
     if (this.#mayLoseUnseen)
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
     if (this.#isOutage || this.#isTested || !Number.isFinite(provedAt)) return undefined;

@@ -228,7 +228,10 @@ export class LockCoverage implements CoverageRule {
 
   #measured({ required, met }: FaultCoverage, grants: number): CheckResult['measured'] {
     if (required > 0)
-      return { what: 'faults that met a live lock', value: this.#refused && met === 0 ? 'none: it was refused' : `${met} of ${required}` };
+      return {
+        what: 'faults while the lock was in use',
+        value: this.#refused && met === 0 ? 'none: it was refused' : `${met} of ${required}`,
+      };
     if (this.#attempts === 0) return { what: 'attempts', value: 'not recorded' };
     const what = this.#compares ? 'attempts on what another was changing' : 'attempts while another was inside';
     return { what, value: `${this.#contended} for ${plural(grants, 'grant')}` };
@@ -236,7 +239,7 @@ export class LockCoverage implements CoverageRule {
 }
 
 const unmetInWords = (fault: string, bystanders: readonly string[]): string =>
-  `"${fault}" met no live lock${bystanders.length > 0 ? `: ${list(bystanders)} neither held nor asked for it` : ''}. ${AIM_AT_A_HOLDER}`;
+  `"${fault}" came while the lock was not in use${bystanders.length > 0 ? `: ${list(bystanders)} neither held nor asked for it` : ''}. ${AIM_AT_A_HOLDER}`;
 
 const unreadyInWords = (fault: string, holder: string): string =>
   `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;

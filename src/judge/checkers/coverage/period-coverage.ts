@@ -62,7 +62,7 @@ export class PeriodCoverage implements CoverageRule {
     if (!this.#hasMetWork(fault)) return { met: false, gap: `"${fault.words}" came in a period without work.` };
     const wasKilled = ({ end, abandoned }: Hold): boolean => end === 'death' || abandoned === 'killed';
     const hasMissed = effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
-    if (hasMissed) return { met: true, gap: `"${fault.words}" met nobody at work: is the work too short?` };
+    if (hasMissed) return { met: true, gap: `"${fault.words}" came while no copy was working: is the work too short?` };
     return {
       met: true,
       gap: this.#lacksRival(fault) ? `No copy was answered after "${fault.words}", so none could repeat the job.` : undefined,

@@ -15,7 +15,7 @@ import { metFault } from '../hold-ups.ts';
 import { absorptionOf } from '../safety/safeguards.ts';
 import { isOfSlowStart } from './application-overlaps.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
-import { crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
+import { countInWords, crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
 import { type Crowd, decidingPair, type HoldPair, type OverlapKind, overlapsAmong } from './overlapping-holds.ts';
 import { excuseOfOverrun } from './overrun-excuses.ts';
 import { isLongEnough, isWitnessed } from './service-overlaps.ts';
@@ -189,7 +189,7 @@ export class MutualExclusion implements Checker {
       ({ overlap: one }, { overlap: other }) =>
         one.entering.enterLine - other.entering.enterLine || endLineOf(one.inside) - endLineOf(other.inside),
     );
-    const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) => `${name} ${this.#counts[name]}`);
+    const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) => countInWords(name, this.#counts[name]));
     const { permits } = contract;
     const overlong = this.#inconclusive > 0 && findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
     const verdict: CheckVerdict =

@@ -1,6 +1,8 @@
 /** Describes an overlap in one sentence, for its finding. */
+
 import type { Hold } from '../../../history/holds.ts';
-import { keyInProse, list, span } from '../../../model/phrases.ts';
+import type { OverlapClass } from '../../../model/failures.ts';
+import { keyInProse, list, plural, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Crowd, OverlapKind } from './overlapping-holds.ts';
 
@@ -41,3 +43,13 @@ const nameOf = ({ contender, shared }: Hold, hasReader = false): string =>
 
 export const crowdInWords = ({ permits, pairs }: Crowd, { key, contender }: Hold): string =>
   `${contender} entered ${keyInProse(key)} while ${list(pairs.map(({ inside }) => inside.contender))} were inside, and it has ${permits} permits.`;
+
+const CIRCUMSTANCES: Readonly<Record<OverlapClass, string>> = {
+  undetermined: 'of an unknown kind',
+  'expired-grant': 'after a late grant',
+  overrun: 'after a lock had ended',
+  chained: 'after a stolen key',
+  'split-brain': 'despite a valid lock',
+};
+
+export const countInWords = (kind: OverlapClass, count: number): string => `${plural(count, 'overlap')} ${CIRCUMSTANCES[kind]}`;

@@ -49,7 +49,7 @@ const NO_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } a
 
 const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
   if (log) return log.leader ? 'its log shows its leader' : `its log shows holds of ${duration(log.usualHold ?? 0)}`;
-  return callsWork ? 'it calls the work address' : 'it writes the events file';
+  return callsWork ? 'it calls $WORK_URL' : 'it writes to $REDLOCK_CHAOS_EVENTS';
 };
 
 const factsOf = (results: Results, { bed, askedTtl, contract }: ServiceContext, work: Partial<ApplicationTraits> = {}): LockFacts => {
@@ -74,7 +74,7 @@ const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
   const work = workTraitsOf(results, experiment);
   if (work.jobs && !work.jobs.promise && !worksOnce)
     say(
-      'No key recurs, so each counts as a job. --delivery states what must become of them. If its copies should compete for a key, use one that recurs.',
+      'No key recurs, so each counts as a job. Add --delivery to fail the test if one is lost or repeated. If its copies should compete for a key, use one that recurs.',
     );
   return factsOf(results, experiment, work);
 };
@@ -93,7 +93,7 @@ const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, 
   const facts = isReadable && !countsJobs && (await readLock(context, scout, logWitness ? bed.now : 0));
   if (!facts) return await byExperiments({ ...context, service, witness, scout, worksOnce: done !== undefined });
   if (!logWitness) return facts;
-  say(`${name} logs its holds of ${facts.word}, which take about ${facts.jobDuration} ms. Its log is the witness.`);
+  say(`${name} logs its holds of ${facts.word}, which take about ${facts.jobDuration} ms. Its log shows who holds the lock.`);
   return { ...facts, service: { ...service, busiestKey: facts.word } };
 };
 

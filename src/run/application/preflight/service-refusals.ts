@@ -7,7 +7,7 @@ import type { KeyFamily } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
 export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
-const WORK_HINT = 'Let its work request $WORK_URL/KEY while it holds the lock, where KEY names the work.';
+const WORK_HINT = 'Let its work call $WORK_URL/KEY while it holds the lock, where KEY names the work.';
 
 const LINES_SHOWN = 3;
 const LONGEST_LINE = 160;
@@ -70,7 +70,7 @@ const reasonOf = ({
       proposedCall(calls),
     ];
   if (!hasRequests) return ['it sent nothing to its servers', `Does it use ${variable ?? 'the address in --env'}?${load}`];
-  if (namesWork) return ['it did not call the work address', `${WORK_HINT}${load}`];
+  if (namesWork) return ['it did not call $WORK_URL', `${WORK_HINT}${load}`];
   if (log?.flaw !== undefined) return [`its log cannot show its holds: ${log.flaw}`, 'Let it write each line at once.'];
   if (log && log.holds.length === 0)
     return [

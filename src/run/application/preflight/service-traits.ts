@@ -126,12 +126,12 @@ export const serviceOnRedis = (kind: KeyFamily, { log: seenLog, loadedAt }: Sigh
 };
 
 const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): string => {
-  if (service?.log) return 'Its log is the witness.';
+  if (service?.log) return 'Its log shows who holds the lock.';
   const why =
     log && log.holds.length > 0
       ? (log.flaw ?? (log.hasTimes ? 'its lines do not name these keys' : 'its lines have no time in milliseconds'))
       : undefined;
-  return `Its requests are the witness${why === undefined ? '' : `, and not its log: ${why}`}.`;
+  return `Its requests show who holds the lock${why === undefined ? '' : `, and its log does not: ${why}`}.`;
 };
 
 export const locksInWords = (name: string, { pattern, uses }: KeyFamily, traits: LockTraits, sighting: Sighting): string[] => {

@@ -76,7 +76,7 @@ export const workTraitsOf = (
         ? `no key of the work contains the number that --load sent as ${JOB}`
         : `--load never ended with code 0, so it submitted no ${JOB}`,
       {
-        hint: 'Pass the number on to the work, and let that request $WORK_URL/NUMBER.',
+        hint: 'Pass the number on to the work, and let that call $WORK_URL/NUMBER.',
       },
     );
   const [deadline, grace, promise] = [timeIn('--job-deadline', options.jobDeadline), timeIn('--grace', options.grace), options.delivery];

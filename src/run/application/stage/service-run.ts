@@ -1,4 +1,4 @@
-/** What a run of a service has beside its test bed: the witness of its holds, and the steering of its copies. */
+/** What a run of a service has beside its test bed: the witness of its holds, and the gates of its copies. */
 import { grantsNeeded } from '../../../history/quorum.ts';
 import type { CustomLock } from '../../../model/custom-lock.ts';
 import type { Begin } from '../../../model/event.ts';
@@ -11,8 +11,8 @@ import type { LiveHistory } from '../../testbed/live-history.ts';
 import { openWitness } from '../witness/witnesses.ts';
 import type { WorkAddresses } from '../work-address/work-addresses.ts';
 import { applicationStage } from './application-stage.ts';
+import { ServiceGates } from './service-gates.ts';
 import type { ServiceRun } from './stage.ts';
-import { ServiceGates } from './steering.ts';
 
 interface ServiceRunOptions {
   readonly story: Story;
@@ -40,32 +40,32 @@ export const openServiceRun = async (
   const isPeriodic = begin.contract?.oncePer !== undefined;
   if (service.application) return applicationStage({ service, copies, isPeriodic, history, witness, contenders, logs, signal });
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
-  const steering =
+  const gates =
     steeringOf(customLock.traits) === 'gates'
       ? new ServiceGates({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
       : undefined;
   const close = (): void => {
-    steering?.[Symbol.dispose]();
+    gates?.[Symbol.dispose]();
     witness[Symbol.dispose]();
   };
   if (hasOwnWork)
-    await steering?.holdFirstRequests(tap).catch((error: unknown) => {
+    await gates?.holdFirstRequests(tap).catch((error: unknown) => {
       close();
       throw error;
     });
   return {
     async stage() {
-      if (!steering) return undefined;
-      const firstKey = await steering.firstRequests();
+      if (!gates) return undefined;
+      const firstKey = await gates.firstRequests();
       // A story that waits for a key while replies are held back needs the one that is certainly asked for.
       const needsFirstKey = options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
-      if (firstKey !== undefined && needsFirstKey) steering.key = firstKey;
+      if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;
       return {
-        key: steering.key,
-        contenders: steering.contenders,
+        key: gates.key,
+        contenders: gates.contenders,
         // A trial traps a request for any key.
-        watch: hasTrials(story) ? history.watch : steering.watch,
-        go: () => steering.go(story.workload.waiting ?? []),
+        watch: hasTrials(story) ? history.watch : gates.watch,
+        go: () => gates.go(story.workload.waiting ?? []),
       };
     },
     [Symbol.dispose]: close,

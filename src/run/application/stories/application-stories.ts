@@ -5,6 +5,7 @@
 
 import { type Application, endsWithHolder, longWorkOf, patienceOf, USUAL_WORK, WORK_LIMIT } from '../../../model/application.ts';
 import { allowsViolation, type Expectation, holds, mayViolate, violates } from '../../../model/expectation.ts';
+import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
 import { millis, nanos } from '../../../model/time.ts';
@@ -33,20 +34,19 @@ import { deployStory } from './deploy-story.ts';
 import { failingWorkStory } from './failing-work-story.ts';
 
 /** @returns the reason if the application cannot be asked this, and undefined if the story is for other servers */
-type ForApplication = (application: Application, topology: TopologyKind) => Story | string | undefined;
+type ForApplication = (application: Application, topology: TopologyKind) => Story | Objection | undefined;
 
 /** A holder that a log shows must work for this long, or it leaves before a rival can answer a fault of the servers. */
 const USEFUL_HOLD = 1_500;
 
-const USE_WORK_ADDRESS = 'Let its work call $WORK_URL/KEY, so that the test can keep it inside';
-
 /** Why its holder cannot be kept for this long; undefined if it can. */
-const cannotStay = ({ longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application, time: number): string | undefined => {
+const cannotStay = ({ longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application, time: number): Objection | undefined => {
   if (hangsUpAfter < time)
-    return `needs work of ${duration(time)}, and the client gives up its call to the work address after ${duration(hangsUpAfter)}. Raise that timeout`;
-  return longestHold < time
-    ? `needs work of ${duration(time)}, and its holds take ${duration(longestHold)}. ${USE_WORK_ADDRESS}`
-    : undefined;
+    return {
+      why: `needs work of ${duration(time)}, and the client gives up its call to the work address after ${duration(hangsUpAfter)}. Raise that timeout`,
+      inShort: `needs a timeout above ${duration(time)} for the call to $WORK_URL`,
+    };
+  return longestHold < time ? needsWorkAddress(`needs work of ${duration(time)}, and its holds take ${duration(longestHold)}`) : undefined;
 };
 
 const baseline: ForApplication = (application) => {
@@ -166,9 +166,9 @@ const latency: ForApplication = (application) => {
 /** The holder leaves in time behind a cut link, so its release arrives when a rival has the lock. A third copy shows whether that frees it. */
 const delayedRelease: ForApplication = (application) => {
   const { lease, isLeader, worksOnce, period } = application;
-  if (isLeader) return 'delays a release, and a leader does not release its lock';
-  if (worksOnce || period !== undefined) return 'needs work that is done again after a release';
-  if (lease === undefined) return 'needs a lock that ends while its holder is cut off, and no lease was measured';
+  if (isLeader) return { why: 'delays a release, and a leader does not release its lock' };
+  if (worksOnce || period !== undefined) return { why: 'needs work that is done again after a release' };
+  if (lease === undefined) return { why: 'needs a lock that ends while its holder is cut off, and no lease was measured' };
   const stay = safeStayOf(application);
   const steps: Step[] = [
     { ...onHolder(application, 'cut', stay), detain: { gate: 'exit', until: 'done', atMost: stay }, inject: CUT },
@@ -191,7 +191,7 @@ const headStartFor = (expect: Expectation, topology: TopologyKind): Pick<Around,
   allowsViolation(expect) && topology !== 'other' ? { headStart: 'within-lease' } : {};
 
 /** A fault of the servers meets a holder. If work is due once in a period, it comes between the job and the copies that ask late. */
-const onServers = (application: Application, fault: { name: string; inject: FaultSpec }, around: Around): Story | string => {
+const onServers = (application: Application, fault: { name: string; inject: FaultSpec }, around: Around): Story | Objection => {
   if (application.period === undefined) return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, fault, around);
   // A pause may repeat a job by itself. Where the servers keep their locks, they would get the blame for that.
   if (!allowsViolation(around.expect)) return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
@@ -264,7 +264,7 @@ const clockJump: ForApplication = (application, topology) => {
 
 /** A scheduler stands still after its clock has gone back, so the story ends with the clocks ahead. */
 const clockSkew: ForApplication = (application) => {
-  if (application.period !== undefined) return 'would move a copy into another period';
+  if (application.period !== undefined) return { why: 'would move a copy into another period' };
   const stay = safeStayOf(application);
   // A rival that backs off must still ask during the rest of the stay.
   const calm = Math.round(Math.max(0, stay - (application.backOff ?? 0)) / 3);

@@ -2,6 +2,7 @@
 
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
+import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { NOW, onHolder, SLACK, safeStayOf, story, watch } from './application-steps.ts';
@@ -11,11 +12,10 @@ const EXIT_LIMIT: Millis = 10_000;
 const DEFAULT_GRACE: Millis = 2_000;
 
 /** `end`: whether the work ends before SIGKILL is due. @returns the reason if the application cannot be asked this */
-export const deployStory = (application: Application, end: 'within-grace' | 'past-grace'): Story | string => {
+export const deployStory = (application: Application, end: 'within-grace' | 'past-grace'): Story | Objection => {
   const { period, takeover, renews, hangsUpAfter, isLeader, callsWork, grace = DEFAULT_GRACE } = application;
-  if (isLeader && !callsWork)
-    return 'must see when the work of a leader ends, and a log need not show that. Let its work call $WORK_URL/KEY';
-  if (period === undefined && takeover === undefined) return 'needs a lock that keeps rivals out without a fault';
+  if (isLeader && !callsWork) return needsWorkAddress('must see when the work of a leader ends, and a log need not show that');
+  if (period === undefined && takeover === undefined) return { why: 'needs a lock that keeps rivals out without a fault' };
   const stay = period === undefined ? safeStayOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
   const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(stay / 2));
   const isInTime = end === 'within-grace';

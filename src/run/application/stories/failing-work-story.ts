@@ -2,6 +2,7 @@
 
 import { type Application, patienceOf, startsWithStory } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
+import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { onHolder, RIVAL_ENTERS, SLACK, story } from './application-steps.ts';
@@ -10,9 +11,9 @@ import { onHolder, RIVAL_ENTERS, SLACK, story } from './application-steps.ts';
 const FAILING_TIME: Millis = 10_000;
 
 /** @returns the reason if the application cannot be asked this */
-export const failingWorkStory = (application: Application): Story | string => {
+export const failingWorkStory = (application: Application): Story | Objection => {
   const { callsWork, handsOver, workStatement: shape, takeoverLimit, interval } = application;
-  if (!callsWork) return 'needs work that the test can make fail. Let its work call $WORK_URL/KEY';
+  if (!callsWork) return needsWorkAddress('needs work that the test can make fail');
   const failure = (how: 'reset' | 'status'): Step => ({
     ...onHolder(application, how, SLACK),
     inject: { kind: 'fail-work', contender: 'the holder', how, atMost: FAILING_TIME },

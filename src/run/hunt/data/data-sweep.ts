@@ -150,7 +150,7 @@ export class DataSweep {
       const places =
         fault === 'kill' ? calls.requests.map((at) => ({ at })) : guarded.length > 0 || this.hasRace ? guarded : sound.slice(0, 2);
       if (places.length === 0 || (this.hasRace && fault !== 'pause' && fault !== 'kill'))
-        return this.hasRace ? RACE_FIRST : 'its races have no answer';
+        return this.hasRace ? RACE_FIRST : 'the test of two calls at once gave no answer';
       if (typeof spec === 'string') return spec;
       if (lease === undefined && !isServerFault(fault) && fault !== 'kill')
         return 'its lock outlasts the wait for a takeover. Use a shorter lease, or state it with --ttl';

@@ -1,9 +1,10 @@
 /** Whether the servers can do what the faults of a scenario need. If not, the first missing ability is named. */
 
+import type { Objection } from '../../../model/objection.ts';
 import { faultsOf, type Story } from '../../../model/scenario.ts';
 import { type Ability, can, type TopologyKind, topologyInWords } from '../../../model/topology.ts';
 import { checkFault } from '../../faults/catalogue.ts';
-import type { Objection, Rule } from './rule.ts';
+import type { Rule } from './rule.ts';
 
 interface MissingAbility {
   /** Follows the scenario's name. `servers`: the arrangement in words. */
@@ -23,7 +24,7 @@ const MISSING: Readonly<Record<Ability, MissingAbility>> = {
   replication: { objection: (servers) => `has a replication fault, and ${servers} does not replicate` },
   redis: { objection: (servers) => `has a fault that needs Redis, and this story runs on ${servers}` },
   erasure: { objection: (servers) => `empties the disk of a server, which is not supported on ${servers}` },
-  succession: { objection: (servers) => `takes away the primary, and ${servers} has no server that could replace it` },
+  succession: { objection: (servers) => `takes away the primary, and ${servers} has no replacement for it` },
   handover: { objection: (servers) => `asks for another leader, which ${servers} does not support`, hint: KILL_OR_PAUSE },
   'server-links': {
     objection: (servers) => `cuts a server off from the others, and on ${servers} the traffic between servers bypasses the test's links`,
@@ -39,7 +40,7 @@ export const missingAmong = (needed: readonly Ability[], topology: TopologyKind)
   const missing = (Object.keys(MISSING) as Ability[]).find((ability) => needed.includes(ability) && !can(topology, ability));
   if (missing === undefined) return undefined;
   const { objection, hint } = MISSING[missing];
-  return { why: objection(topologyInWords(topology)), ...(hint !== undefined && { hint }) };
+  return { why: objection(topology === 'other' ? 'this server' : topologyInWords(topology)), ...(hint !== undefined && { hint }) };
 };
 
 export const supportedByServers: Rule = ({ story, topology }) =>

@@ -3,7 +3,7 @@
  * question, which `prepareRuns` asks.
  */
 
-import { UsageError } from '../../../model/errors.ts';
+import { UnfitError } from '../../../model/objection.ts';
 import { hasUnsupportedFault, supportedByServers } from './abilities.ts';
 import { suitableForContract } from './contract.ts';
 import { suitableForLock, supportedByAskers } from './lock.ts';
@@ -23,7 +23,7 @@ const RULES = [
 ];
 
 /** The story cannot run on its own servers, whatever the lock. */
-export class UnsupportedFaultError extends UsageError {}
+export class UnsupportedFaultError extends UnfitError {}
 
 /** @throws UsageError with the first objection */
 export const checkFit = (scenario: string, candidate: Candidate): void => check(RULES, scenario, candidate);
@@ -36,8 +36,7 @@ const check = (rules: readonly Rule[], scenario: string, candidate: Candidate): 
   for (const rule of rules) {
     const objection = rule(candidate);
     if (!objection) continue;
-    const { why, ...hint } = objection;
-    const Refusal = hasUnsupportedFault(candidate.story, candidate.topology) ? UnsupportedFaultError : UsageError;
-    throw new Refusal(`${scenario} ${why}`, hint);
+    const Refusal = hasUnsupportedFault(candidate.story, candidate.topology) ? UnsupportedFaultError : UnfitError;
+    throw new Refusal(scenario, objection);
   }
 };

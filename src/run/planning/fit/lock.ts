@@ -13,7 +13,7 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   const [limit] = story.thresholds ?? [];
   if (holdTime !== undefined && limit !== undefined)
     return {
-      why: `has the limit "${limit}", and work of ${duration(holdTime)} would miss it`,
+      why: `has the threshold "${limit}", and work of ${duration(holdTime)} would miss it`,
       hint: 'Leave out --work, or this scenario.',
     };
   if (story.workload.fenced && !lock.fenced) {
@@ -26,9 +26,17 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
     };
   }
   if (hasFault(story, 'terminates') && lock.customLock?.source.kind !== 'program')
-    return { why: 'sends SIGTERM to a program, and this lock has no process of its own', hint: 'Test the program that uses it.' };
+    return {
+      why: 'sends SIGTERM to a program, and this lock has no process of its own',
+      hint: 'Test the program that uses it.',
+      inShort: 'needs a program, and this lock is a module',
+    };
   if (hasFault(story, 'failsWork') && !lock.customLock?.traits.service?.callsWork)
-    return { why: 'needs work that the test can make fail', hint: 'Test an application whose work requests $WORK_URL/KEY.' };
+    return {
+      why: 'needs work that the test can make fail',
+      hint: 'Test an application whose work calls $WORK_URL/KEY.',
+      inShort: 'needs work that calls $WORK_URL/KEY',
+    };
   const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
   if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING))
@@ -48,7 +56,7 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
     return {
       why: takesOrders
         ? 'has a trial in the phase `working`, which is for programs with work of their own'
-        : 'directs each move of the contenders, and this program decides them itself',
+        : 'must decide when each copy asks for the lock, and this program decides that itself',
     };
   if (lock.stores === 'compare' && story.steps.length > 0)
     return {

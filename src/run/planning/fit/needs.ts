@@ -1,6 +1,8 @@
 /** What a story needs from a custom lock. The first need that the lock's profile does not meet is the reason to skip the story. */
+
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { type LockProfile, profileOf } from '../../../model/lock-profile.ts';
+import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import { faultsOf, type LockFeature, longestHold, type Step, type Story, type Trigger } from '../../../model/scenario.ts';
 import {
   aimsAtVotes,
@@ -19,11 +21,15 @@ import type { Rule } from './rule.ts';
 interface Need {
   readonly isOf: (story: Story) => boolean;
   readonly isMetBy: (lock: LockProfile) => boolean;
-  /** Follows the scenario's name. */
-  readonly reason: string | ((lock: LockProfile, story: Story) => string);
+  /** A string is an objection's `why`. */
+  readonly reason: string | ((lock: LockProfile, story: Story) => string | Objection);
 }
 
-const USE_WORK_ADDRESS = 'Let its work request $WORK_URL/KEY';
+/** The work address is no remedy for a program that calls it already. */
+const withRemedy =
+  (why: string) =>
+  ({ steering }: LockProfile): Objection =>
+    steering === 'work-address' ? { why } : needsWorkAddress(why);
 
 const declares =
   (feature: LockFeature) =>
@@ -47,7 +53,7 @@ const WORK: readonly Need[] = [
   {
     isOf: (story) => (longestHold(story) > story.workload.ttl || isExtended(story)) && !hasFault(story, 'stallsHolder'),
     isMetBy: (lock) => !isService(lock) || lock.usualHold > (lock.fixedLease ?? Number.POSITIVE_INFINITY),
-    reason: `needs work that takes longer than the lease, and the holds of this service are shorter. ${USE_WORK_ADDRESS}`,
+    reason: withRemedy('needs work that takes longer than the lease, and the holds of this service are shorter'),
   },
   {
     isOf: (story) => hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'),
@@ -59,9 +65,9 @@ const WORK: readonly Need[] = [
 /** Without a fault, such a story tests whether the lock renews its lease at all. */
 export const extendsInFault = (story: Story): boolean => isExtended(story) && faultsOfSteps(story).length > 0;
 
-const withoutRenewal = (lock: LockProfile): string => {
-  if (isService(lock)) return `needs a lock that renews its lease, and its holds are too short to show a renewal. ${USE_WORK_ADDRESS}`;
-  return 'needs a lock that renews its lease, and yours was not seen to';
+const withoutRenewal = (lock: LockProfile): Objection => {
+  if (isService(lock)) return withRemedy('needs a lock that renews its lease, and its holds are too short to show a renewal')(lock);
+  return { why: 'needs a lock that renews its lease, and yours was not seen to', inShort: 'needs a lock that renews its lease' };
 };
 
 const awaitsRenewal = ({ steps }: Story): boolean =>
@@ -132,7 +138,7 @@ const steersAttempts = ({ steering }: LockProfile): boolean => steering === 'ord
 /** Every lock records these. */
 const EVENTS_OF_HOLDS = ['enter', 'exit', 'death', 'started'];
 const isAboutAttempts = (when: Trigger): boolean => when.on === 'event' && !EVENTS_OF_HOLDS.includes(when.type);
-const UNRECORDED_EVENTS = `waits for events that this program does not record. ${USE_WORK_ADDRESS} instead`;
+const UNRECORDED_EVENTS = withRemedy('waits for events that this program does not record');
 
 /** Copies can also be held back before their first request, if the first step lets any of them go. */
 const stopsAttempts = (step: Step, index: number, contenders: number): boolean =>
@@ -153,7 +159,7 @@ const STEERING: readonly Need[] = [
   {
     isOf: ({ steps }) => steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')),
     isMetBy: steersAttempts,
-    reason: `decides which contender asks for the lock when, and this program decides that itself. ${USE_WORK_ADDRESS} instead`,
+    reason: withRemedy('decides which contender asks for the lock when, and this program decides that itself'),
   },
   // The program may still be starting, and the test could not see that.
   {
@@ -198,5 +204,6 @@ export const needsMetByCustomLock: Rule = ({ story, lock, topology, isReplay }) 
   if (isReplay || !lock.customLock) return undefined;
   const profile = profileOf({ ...lock.customLock, on: topology });
   const { reason } = NEEDS.find(({ isOf, isMetBy }) => isOf(story) && !isMetBy(profile)) ?? {};
-  return reason === undefined ? undefined : { why: typeof reason === 'string' ? reason : reason(profile, story) };
+  const objection = typeof reason === 'function' ? reason(profile, story) : reason;
+  return typeof objection === 'string' ? { why: objection } : objection;
 };

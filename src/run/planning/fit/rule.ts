@@ -1,6 +1,8 @@
 /** A rule looks at a story and a lock, and may object to running them together. */
+
 import type { Contract } from '../../../model/contract.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
+import type { Objection } from '../../../model/objection.ts';
 import type { Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
@@ -17,12 +19,6 @@ export interface Candidate {
   readonly holdTime?: Millis | undefined;
   /** The story was adapted to the lock before. */
   readonly isReplay?: boolean;
-}
-
-export interface Objection {
-  /** Follows the scenario's name: `needs Sentinel`. */
-  readonly why: string;
-  readonly hint?: string;
 }
 
 export type Rule = (candidate: Candidate) => Objection | undefined;
