@@ -13,6 +13,12 @@ export interface Store {
 }
 
 export interface SqlStore extends Store {
+  /** Whether it has no table. */
+  isEmpty(): Promise<boolean>;
+  /** The statements that make this database from an empty one. Undefined if they would miss a part of it. */
+  dump(): Promise<readonly string[] | undefined>;
+  /** Runs the statements of a dump. If one fails, the database stays empty. */
+  load(statements: readonly string[]): Promise<void>;
   /** Runs one statement of the user, which cannot write. @returns each row as pairs of a column's name and its value */
   read(sql: string): Promise<readonly (readonly (readonly [string, unknown])[])[]>;
 }

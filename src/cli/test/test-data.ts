@@ -59,8 +59,7 @@ export const testData = async (
     admit: new Scheduler(concurrencyOf(flags)(execution.deployment.mode)).admit,
     seed: result.seed,
     shard: flags.shard,
-    // The copies take about as long as the servers with their setup.
-    startTime: 2 * (result.phases[0]?.took ?? 0),
+    preflight: result,
     doing: line.doing,
     onFind: (found, name) => record.addDataFind(found, name),
   });

@@ -18,9 +18,9 @@ import type { Trap, TrapSpec } from '../../model/trap.ts';
 import { RIVAL, VICTIM } from '../../model/trial.ts';
 import type { LiveHistory } from '../testbed/live-history.ts';
 import type { Shell } from '../testbed/shell.ts';
+import { Stores } from '../testbed/stores.ts';
 import type { Testbed } from '../testbed/testbed.ts';
 import { Invariants } from './invariants.ts';
-import { Stores } from './stores.ts';
 
 export const COPIES = [VICTIM, RIVAL] as const;
 

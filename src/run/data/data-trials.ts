@@ -12,11 +12,11 @@ import { aimAtRequests, type SprungTrap } from '../faults/at-request.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import type { AimableFault } from '../faults/fault.ts';
 import type { TrialRunner, TrialsOptions } from '../nemesis/trial/trials.ts';
+import type { SavedData } from '../testbed/stores.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from './calls.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 import { failureAmong } from './invariants.ts';
 import { Rival } from './rival.ts';
-import type { SavedData } from './stores.ts';
 
 /** The preflight has made this many calls in turn. */
 const VERIFIED_CALLS = 3;

@@ -9,11 +9,11 @@ import { UsageError } from '../../model/errors.ts';
 import { type Millis, millis, type Nanos } from '../../model/time.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { RIVAL, VICTIM } from '../../model/trial.ts';
+import type { SavedData } from '../testbed/stores.ts';
 import type { Caller } from './callers.ts';
 import { type AppCall, Calls } from './calls.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 import { failureAmong } from './invariants.ts';
-import type { SavedData } from './stores.ts';
 
 /** A copy that listens may still be filling its pools and caches. */
 const END_OF_START: Millis = 300;

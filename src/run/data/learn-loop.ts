@@ -10,12 +10,12 @@ import { grouped } from '../../model/grouped.ts';
 import { duration } from '../../model/phrases.ts';
 import type { Millis } from '../../model/time.ts';
 import { VICTIM } from '../../model/trial.ts';
+import type { SavedData } from '../testbed/stores.ts';
 import { loopCaller } from './callers.ts';
 import { Calls } from './calls.ts';
 import type { DataBed } from './data-bed.ts';
 import { failureAmong } from './invariants.ts';
 import { checkSetup, profileOfCall } from './learn-calls.ts';
-import type { SavedData } from './stores.ts';
 
 /** The copy is watched for this long after its first change of the data. */
 const WATCH: Millis = 2_500;

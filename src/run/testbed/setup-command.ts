@@ -9,7 +9,9 @@ import type { Cluster } from '../../servers/cluster.ts';
 import { setupFailure } from '../../servers/kinds/other/setup.ts';
 import type { Setup } from '../../servers/runtime/runtime.ts';
 import type { UsersProgram } from './copy-resources.ts';
-import { openShell, withoutLinks } from './shell.ts';
+import type { SetupDump } from './setup-dump.ts';
+import { openShell, type Shell, withoutLinks } from './shell.ts';
+import { Stores } from './stores.ts';
 
 /** As long as a service may take to start. */
 const LIMIT: Millis = 120_000;
@@ -22,16 +24,24 @@ interface SetupContext {
   /** The file that gets its output. */
   readonly log: string;
   readonly signal: AbortSignal;
+  /** Without it, the command always runs. */
+  readonly dump: SetupDump | undefined;
 }
 
+const runCommand = async (script: string, shell: Shell, { log, signal }: SetupContext): Promise<void> => {
+  const stop = new AbortController();
+  const { end, output } = await within(LIMIT, 'the end of --setup', shell.run(script, stop.signal), signal).finally(() => stop.abort());
+  appendFileSync(log, output);
+  if (end !== 0) throw setupFailure(end, output);
+};
+
 /** `run` throws an InfrastructureError with the last line of a command that fails. */
-export const setupOf = (script: string, program: UsersProgram, { cluster, servers, copy, log, signal }: SetupContext): Setup => ({
+export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
   limit: LIMIT,
   async run() {
+    const { cluster, servers, copy, dump } = context;
     await using shell = await openShell(program, copy, (open) => withoutLinks(cluster, servers, open));
-    const stop = new AbortController();
-    const { end, output } = await within(LIMIT, 'the end of --setup', shell.run(script, stop.signal), signal).finally(() => stop.abort());
-    appendFileSync(log, output);
-    if (end !== 0) throw setupFailure(end, output);
+    const command = (): Promise<void> => runCommand(script, shell, context);
+    await (dump ? dump.fill(new Stores(shell, program.on), command) : command());
   },
 });

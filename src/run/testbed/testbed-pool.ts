@@ -2,7 +2,9 @@
  * What the test beds of one command share: the processes of contenders, since to start Node takes longer than most of what they do, and slots to
  * start. A process stays only if it reports that nothing is left of its run. Programs and modules of the user never outlive their run.
  */
+
 import type { ChildProcess } from 'node:child_process';
+import { SetupDump } from './setup-dump.ts';
 import { Slots } from './slots.ts';
 
 export class TestbedPool implements AsyncDisposable {
@@ -11,6 +13,7 @@ export class TestbedPool implements AsyncDisposable {
   readonly testbedStarts: Slots;
   /** More programs at once would be ready no sooner, and would delay every answer in the runs under way. */
   readonly programStarts: Slots;
+  readonly setupDump = new SetupDump();
 
   constructor(processors: number) {
     this.testbedStarts = new Slots(processors);

@@ -3,7 +3,8 @@
 import { join } from 'node:path';
 import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { ClientTraffic } from '../../model/client-traffic.ts';
-import type { CopyAssignment, CustomLockAssignment } from '../../model/custom-lock.ts';
+import { type CopyAssignment, type CustomLockAssignment, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { hasInvariant } from '../../model/service.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -87,7 +88,9 @@ export class Testbed implements AsyncDisposable {
       if (resources && program?.source.setup !== undefined) {
         doing?.('waiting for the end of --setup');
         const [copy, log] = [await resources.create('setup'), join(options.logs, 'setup.log')];
-        const context = { cluster, servers: cluster.serversFor(options.contenders[0] ?? ''), copy, log, signal };
+        // Only a test of the data promises the data of `--setup`, and not a run of it.
+        const dump = hasInvariant(serviceOptionsOf(program.source)) ? options.pool?.setupDump : undefined;
+        const context = { cluster, servers: cluster.serversFor(options.contenders[0] ?? ''), copy, log, signal, dump };
         const setup = setupOf(program.source.setup, program, context);
         await setup.run();
         // The server of `--data` keeps what the setup has made.

@@ -49,14 +49,17 @@ export interface DataSweepOptions extends Pick<SweepOptions, 'admit' | 'signal' 
   readonly runner: StoryRunner;
   readonly ignored: readonly string[];
   readonly calls: CallProfile;
-  /** How long a run takes to start. */
-  readonly startTime: Millis;
+  /** The run that has learned the calls. */
+  readonly preflight: RunResult;
   readonly onFind: (result: RunResult, name: string) => void;
 }
 
 /** A fault of the tap needs only one server, and so does a restart. */
 export const topologyOfCases = (cases: readonly PlannedTrial[], { topologies }: LockDefinition): TopologyKind =>
   topologies.at(cases.some(({ trial }) => trial.data?.fault === 'failover') ? 0 : -1) as TopologyKind;
+
+/** The copies take about as long as the servers with their setup. */
+const startTimeOf = ({ phases: [start] }: RunResult): Millis => 2 * (start?.took ?? 0);
 
 export class DataSweep {
   readonly #options: DataSweepOptions;
@@ -72,9 +75,12 @@ export class DataSweep {
   #doubt: string | undefined;
   #claimKeptFor: Millis | undefined;
   #runs = 0;
+  /** The quickest so far. The preflight may have run a slow setup that later runs are spared. */
+  #startTime: Millis;
 
   constructor(options: DataSweepOptions) {
     this.#options = options;
+    this.#startTime = startTimeOf(options.preflight);
     this.#lock = options.runner.subject.lock.customLock as CustomLock;
   }
 
@@ -207,9 +213,9 @@ export class DataSweep {
   }
 
   async #tryAll(cases: readonly DataCase[]): Promise<void> {
-    const { admit, signal, onInternalError, startTime, calls, doing } = this.#options;
+    const { admit, signal, onInternalError, calls, doing } = this.#options;
     const timeOf = ({ trial }: PlannedTrial): Millis => (trial.data?.patience ?? 0) + 2 * calls.gap + RIVAL_DELAY / 3;
-    const queue = new TrialQueue(cases, { timeOf, startTime });
+    const queue = new TrialQueue(cases, { timeOf, startTime: this.#startTime });
     const run = async (batch: readonly PlannedTrial[]): Promise<'done'> => {
       const needed = (batch as readonly DataCase[]).filter((one) => one.trial.data.fault === 'race' || !this.#isSettled(one));
       const onStep = (step: string): void => {
@@ -299,6 +305,7 @@ export class DataSweep {
     this.#runs += 1;
     const [story, topology] = [storyOfCases(cases, this.#lock), topologyOfCases(cases, runner.subject.lock)];
     const result = await runner.run({ name: 'data', story, topology, seed: `${seed}-d${this.#runs}`, signal, ...(onStep && { onStep }) });
+    if (result?.phases[0]?.ok) this.#startTime = Math.min(this.#startTime, startTimeOf(result));
     const read = result && (await outcomesIn(result));
     return result && { result, outcomes: cases.map(({ name }) => read?.cases.get(name)) };
   }

@@ -10,8 +10,43 @@ const COLUMNS = `select column_name from information_schema.columns
   where table_schema = database() and table_name = ? and coalesce(generation_expression, '') = ''`;
 /** A trigger would fire while its table is restored. */
 const TRIGGERS = 'select 1 from information_schema.triggers where trigger_schema = database()';
+const BEYOND_A_DUMP = `${TRIGGERS}
+  union select 1 from information_schema.routines where routine_schema = database()
+  union select 1 from information_schema.events where event_schema = database()
+  union select 1 from information_schema.tables where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
+    and (table_schema <> database() or table_type <> 'BASE TABLE')`;
+const WITHOUT_CHECKS = "set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'";
+const INSERT = 'insert into ?? (??) values ?';
 
 type Ask = (sql: string, ...values: unknown[]) => Promise<unknown[][]>;
+
+const readTable = async (ask: Ask, name: unknown) => {
+  const columns = (await ask(COLUMNS, name)).flat();
+  return { columns, rows: await ask('select ?? from ??', columns, name) };
+};
+
+const dump = async (ask: Ask, connection: Connection): Promise<string[] | undefined> => {
+  if ((await ask(BEYOND_A_DUMP)).length > 0) return undefined;
+  const statements: string[] = [];
+  for (const [name, , size] of await ask(TABLES)) {
+    if (Number(size) > MOST_SAVED_ROWS) return undefined;
+    const { columns, rows } = await readTable(ask, name);
+    statements.push(String((await ask('show create table ??', name))[0]?.[1]));
+    if (rows.length > 0) statements.push(connection.format(INSERT, [name, columns, rows]));
+  }
+  return statements;
+};
+
+/** MySQL cannot roll the creation of a table back. */
+const load = async (ask: Ask, statements: readonly string[]): Promise<void> => {
+  await ask(WITHOUT_CHECKS);
+  try {
+    for (const statement of statements) await ask(statement);
+  } catch (error) {
+    for (const [name] of await ask(TABLES)) await ask('drop table ??', name);
+    throw error;
+  }
+};
 
 export const mysqlStore = ({ host, port, username: user = '', password = '' }: Endpoint, database: string): SqlStore => {
   const connected = async <T>(work: (ask: Ask, connection: Connection) => Promise<T>): Promise<T> => {
@@ -45,21 +80,21 @@ export const mysqlStore = ({ host, port, username: user = '', password = '' }: E
     save: () =>
       connected(async (askNow) => {
         const saved = new Map<unknown, { columns: unknown[]; rows: unknown[][]; next: unknown }>();
-        for (const [name, next] of await askNow(TABLES)) {
-          const columns = (await askNow(COLUMNS, name)).flat();
-          saved.set(name, { columns, next, rows: await askNow('select ?? from ??', columns, name) });
-        }
+        for (const [name, next] of await askNow(TABLES)) saved.set(name, { ...(await readTable(askNow, name)), next });
         return (changed) =>
           connected(async (ask) => {
-            await ask("set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
+            await ask(WITHOUT_CHECKS);
             for (const name of changed) {
               const { columns, rows = [], next } = saved.get(name) ?? {};
               await ask('delete from ??', name);
-              if (rows.length > 0) await ask('insert into ?? (??) values ?', name, columns, rows);
+              if (rows.length > 0) await ask(INSERT, name, columns, rows);
               if (next) await ask('alter table ?? auto_increment = ?', name, Number(next));
             }
           });
       }),
+    isEmpty: () => connected(async (ask) => (await ask(TABLES)).length === 0),
+    dump: () => connected(dump),
+    load: (statements) => connected((ask) => load(ask, statements)),
     read: (sql) =>
       connected(async (ask, connection) => {
         await ask('start transaction read only');

@@ -4,6 +4,7 @@ import type { Client } from 'pg';
 import type { Endpoint } from '../../../model/topology.ts';
 import { MOST_SAVED_ROWS, type SqlStore, STATEMENT_LIMIT } from '../../store.ts';
 import { newClient } from './client.ts';
+import { dumpDatabase } from './dump.ts';
 import { quoted } from './schema.ts';
 
 const TABLES = `select format('%I.%I', nspname, relname) as name, relkind = 'S' as "isSequence",
@@ -11,6 +12,7 @@ const TABLES = `select format('%I.%I', nspname, relname) as name, relkind = 'S' 
   from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind in ('r', 'S') and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
 const OTHER_DATABASES = "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
+const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting`;
 /** Foreign keys and triggers must rest. On our own server only a function of docker-compose.yml may see to that. */
 const WITHOUT_TRIGGERS = `do $$ begin
   if to_regproc('redlock_chaos_no_triggers') is null then set local session_replication_role = replica; else perform redlock_chaos_no_triggers(); end if;
@@ -72,6 +74,12 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
             await client.query('commit');
           });
       }),
+    isEmpty: () => connected(async (client) => (await tablesOf(client)).length === 0),
+    dump: () =>
+      connected(async (client) =>
+        (await client.query(BEYOND_A_DUMP)).rows.length > 0 ? undefined : [await dumpDatabase(endpoint, database)],
+      ),
+    load: (statements) => connected(async (client) => void (await client.query([...statements, 'commit'].join(';\n')))),
     read: (text) =>
       connected(async (client) => {
         await client.query('set transaction read only');

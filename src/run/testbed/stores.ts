@@ -6,7 +6,7 @@ import { mysqlStore } from '../../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../../servers/kinds/postgresql/store.ts';
 import { redisStore } from '../../servers/kinds/redis/store.ts';
 import type { SqlStore, Store } from '../../servers/store.ts';
-import type { Shell } from '../testbed/shell.ts';
+import type { Shell } from './shell.ts';
 
 type Reach = Pick<Shell, 'variables' | 'servers'>;
 
@@ -65,8 +65,10 @@ export class Stores {
   }
 
   /** Equal for equal data. Undefined if the test cannot see all of it. */
-  async fingerprint(): Promise<string | undefined> {
-    const all = await Promise.all(this.#all.map((store) => store?.fingerprints().catch(() => undefined)));
+  async fingerprint(except?: Store): Promise<string | undefined> {
+    const all = await Promise.all(
+      this.#all.filter((store) => !store || store !== except).map((store) => store?.fingerprints().catch(() => undefined)),
+    );
     return all.includes(undefined) ? undefined : JSON.stringify(all.map((prints = new Map()) => [...prints].sort()));
   }
 
