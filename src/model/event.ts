@@ -1,4 +1,4 @@
-/** The lines of a history, as written and as read. Field order on disk is that of `docs/history-format.md`. */
+/** The lines of a history, as written and as read. `docs/history-format.md` refers users to these declarations. */
 
 import type { ApplicationTraits } from './application.ts';
 import type { Contract } from './contract.ts';

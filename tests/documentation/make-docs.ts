@@ -1,8 +1,10 @@
-/** `npm run docs`: writes the parts of the manual that are generated from `chaos/`. */
+/** `npm run docs`: writes the parts of the manual that are generated from the source. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { renderScenariosPage } from '../../src/report/scenarios/scenarios-page.ts';
+import { PAGE_WITH_BUGS, withBugs } from './bug-table.ts';
 import { PAGES_WITH_OUTCOMES, withOutcomes } from './outcome-tables.ts';
 
 writeFileSync('docs/scenarios.md', renderScenariosPage(SCENARIOS));
+writeFileSync(PAGE_WITH_BUGS, withBugs(readFileSync(PAGE_WITH_BUGS, 'utf8')));
 for (const path of PAGES_WITH_OUTCOMES) writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));

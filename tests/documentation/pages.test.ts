@@ -5,12 +5,13 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { UsageError } from '../../src/model/errors.ts';
-import { BREACH_NAMES, type BreachName, breachClassOf, CHECK_NAMES, checkOf } from '../../src/model/failures.ts';
+import { CHECK_NAMES } from '../../src/model/failures.ts';
 import { REPORTS } from '../../src/report/catalogue.ts';
 import { FAULTS } from '../../src/run/faults/catalogue.ts';
 import { mistakesIn } from '../../src/run/planning/scenario-file/check-scenario.ts';
 import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenario.ts';
-import { examplesIn, PAGES, ROOT } from './pages.fixture.ts';
+import { bugTable, PAGE_WITH_BUGS } from './bug-table.ts';
+import { examplesIn, PAGES, ROOT, textOf } from './pages.fixture.ts';
 import { README_STEPS } from './readme.fixture.ts';
 
 it.each([
@@ -25,12 +26,8 @@ it.each([
   expect(names.filter((name) => !rows.some((first) => first?.includes(`\`${name}\``)))).toEqual([]);
 });
 
-it('docs/verdicts.md has a row for each breach, and names it beside its check', () => {
-  const rows = PAGES.find(({ path }) => path === 'docs/verdicts.md')?.text.match(/^\|.*/gm) ?? [];
-  const isDocumented = (name: BreachName): boolean =>
-    rows.some((row) => row.includes(`| \`${name}\` |`)) &&
-    rows.some((row) => row.startsWith(`| \`${checkOf(name)}\``) && row.includes(`\`${breachClassOf(name)}\``));
-  expect(BREACH_NAMES.filter((name) => !isDocumented(name))).toEqual([]);
+it('the table of bugs is current: else `npm run docs`', () => {
+  expect(textOf(PAGE_WITH_BUGS)).toContain(bugTable());
 });
 
 it('scenarios in docs/scenario-file.md can be run, and the first has ten lines at most', () => {

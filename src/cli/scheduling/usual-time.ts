@@ -1,4 +1,7 @@
-/** How long a scenario usually takes, as measured: precise enough to distribute runs evenly. */
+/**
+ * How long a scenario usually takes, as measured: precise enough to distribute runs evenly. To measure again, from the JSON of `run all`:
+ * jq '.trials | group_by(.scenario) | map({(.[0].scenario): (map(.took) | add / length / 1000 | ceil)}) | add' runs.json
+ */
 import type { Millis } from '../../model/time.ts';
 import usualSeconds from './usual-seconds.json' with { type: 'json' };
 

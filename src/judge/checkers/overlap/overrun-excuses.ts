@@ -1,4 +1,4 @@
-/** Decides whether an overrun is the test's or the machine's doing, and so proves nothing. docs/verdicts.md lists each excuse with its evidence and its end. */
+/** Decides whether an overrun is the test's or the machine's doing, and so proves nothing. Each excuse needs evidence in the history, and has an end. */
 
 import type { Hold } from '../../../history/holds.ts';
 import { lapseOf, timedExpiryOf } from '../../../history/loss.ts';
