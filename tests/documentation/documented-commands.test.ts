@@ -148,9 +148,9 @@ it.each(COMMANDS)('%s', async (documented) => {
   // Several write a file of the same name, and nobody does that in one folder.
   const [command, language = ''] = words;
   if (command === 'init') for (const file of STARTERS[language]?.files ?? []) rmSync(file, { force: true });
+  // Only a bare command relies on the `init` before it. Others may be from another page, and must not inherit a starter's options.
+  if (words.length > 1) rmSync('redlock-chaos.yaml', { force: true });
   await main([process.execPath, 'redlock-chaos', ...words], SCENARIOS);
-  // The next command may be from another page, and must not inherit a starter's options.
-  rmSync('redlock-chaos.yaml', { force: true });
   // 1: it has found what it looks for.
   if (process.exitCode !== 0 && process.exitCode !== 1) expect(stderr).toMatch(MISSING);
 });
