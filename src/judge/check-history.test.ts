@@ -225,7 +225,7 @@ describe('thresholds', () => {
   });
 
   it.each([
-    // c1 overruns for 200 ms and is told by nobody; the node that was cut off is healed 300 ms before the next grant.
+    // c1 overruns for 200 ms without a lost signal; the node that was cut off is healed 300 ms before the next grant.
     ['lost.max < 9 s', 'lost.max < 9 s: a holder was never told.'],
     ['recovery.max < 400 ms', ''],
     ['recovery.max < 100 ms', /^recovery.max < 100 ms: it was 3\d\d ms\.$/],

@@ -7,7 +7,7 @@ import { randomFrom } from '../model/random.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
 import { checkHistory } from './check-history.ts';
 
-/** What was found, by whom and about what. Its class may hang on a line of somebody else's. */
+/** Each finding without its class, which may depend on another contender's line. */
 const violations = async (lines: readonly string[]): Promise<Set<string>> => {
   const { checks } = await checkHistory(bytesOf(lines));
   const findings = checks.flatMap(({ verdict, findings }) => (verdict === 'fail' ? findings.filter(({ counts }) => counts) : []));

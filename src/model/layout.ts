@@ -47,7 +47,7 @@ export type Ability =
   | 'queues';
 
 export interface Arrangement<Role extends string = string> extends QuorumRule {
-  /** As people call it. */
+  /** Its name in reports. */
   readonly words: string;
   readonly roles: readonly Role[];
   readonly abilities: readonly Ability[];

@@ -117,6 +117,11 @@ describe('the printed answer', () => {
     expect(printed({ ...made(runs), skipped })).toMatch(/not tested: cut-off-holder needs renewal\n.*not tested: needs a program\n/s);
   });
 
+  it('has the same rows and words in Markdown', () => {
+    const text = renderMarkdown(made([...CORRECT, passed('baseline'), { ...BUG, scenario: 'late-release' }]));
+    expect(text).not.toMatch(/other scenarios|\| safe|Safe|NOT SAFE/);
+  });
+
   it('calls a limit a limit in every row', () => {
     expect(printed(made(CORRECT), true) + renderMarkdown(made(CORRECT))).not.toContain('NOT SAFE');
   });

@@ -69,10 +69,9 @@ const pageOf = async (browser: Browser, file: string, name: string, height: numb
   }
 };
 
-/** The starter's lock lacks precautions, so this command fails. */
 const writeScorecard = (cwd: string, file: string): void => {
   execFileSync(process.execPath, [COMMAND, 'init', 'python'], { cwd });
-  const words = ['run', '--on', 'single', '--infra', 'local', '--report', `html=${file}`, '--', 'python', 'worker.py'];
+  const words = ['test', '--on', 'single', '--infra', 'local', '--report', `html=${file}`, '--', 'python', 'worker.py'];
   spawnSync(process.execPath, [COMMAND, ...words], { cwd, stdio: 'inherit' });
   if (!existsSync(file)) throw new Error('the Python starter did not run');
 };

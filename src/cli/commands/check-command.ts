@@ -124,7 +124,7 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
   });
 };
 
-/** @throws UsageError if standard input is piped: somebody who forgot the `-` would get the verdict on another history */
+/** @throws UsageError if standard input is piped: a user who forgot the `-` would get the verdict on another history */
 const lastHistory = (): string => {
   if (isPiped(0))
     throw new UsageError('check: standard input is piped', {

@@ -14,7 +14,7 @@ export interface CompletedCommand {
   readonly name: string;
   readonly meaning: string;
   readonly flags: readonly CompletedFlag[];
-  /** For the words that are no flags. */
+  /** The completions of positional arguments. */
   readonly values: readonly string[];
 }
 

@@ -25,7 +25,7 @@ const everythingOf = ({ folder }: RunningCommand, { stdout, stderr }: Finished):
   return [stdout, stderr, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))].join('\n');
 };
 
-/** Somebody's module, with the client that they have. */
+/** A user's module, with its own client. */
 const LOCK = {
   'lock.mjs': `
   import ioredis from '${pathToFileURL(createRequire(import.meta.url).resolve('ioredis'))}';

@@ -64,7 +64,7 @@ const isFinding = (run: RunResult): boolean =>
 
 const failureInWords = (run: RunResult, replay: string): string => {
   const finding = run.verdict === 'inconclusive' ? openFindingOf(run) : undefined;
-  return [titleOf(run), ...(finding === undefined ? [] : [finding]), ...narrativeOf(run, process.cwd(), replay)].join('\n');
+  return [titleOf(run), ...(finding === undefined ? [] : [finding]), ...narrativeOf(run, process.cwd(), { replay })].join('\n');
 };
 
 /** @throws UsageError for a scenario that does not fit the lock, unless the lock failed in another one. InfrastructureError if a run failed. */

@@ -13,7 +13,7 @@ export class FirstFindings<F extends Finding = Finding> {
     return finding;
   }
 
-  /** For one that turns out to be wrong. */
+  /** Withdraws a finding that turned out to be wrong. */
   remove(finding: F): void {
     this.all.splice(this.all.indexOf(finding), 1);
   }

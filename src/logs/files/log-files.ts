@@ -65,7 +65,7 @@ const filesIn = (path: string): string[] => {
   }
 };
 
-/** The file is opened when somebody reads. */
+/** The file is opened at the first read. */
 async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path, { highWaterMark: CHUNK });
 }

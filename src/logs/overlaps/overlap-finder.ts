@@ -76,7 +76,7 @@ interface Encounter {
 
 interface KeyState {
   readonly open: OpenHold[];
-  /** How often somebody has entered. */
+  /** The number of entries into the critical section. */
   enters: number;
   /** The last hold that ended with an exit. */
   latest: OpenHold | undefined;
@@ -129,7 +129,7 @@ export class OverlapFinder {
   hasReaders = false;
   /** The first lock that was taken again after an exit that was no failure. */
   retaken: string | undefined;
-  /** Lines that say that somebody left, or was still inside. */
+  /** Lines that say that a worker left, or was still inside. */
   exits = 0;
 
   constructor(options: OverlapFinderOptions) {

@@ -76,7 +76,7 @@ const isCounted = (enters: readonly Sample[], who: readonly string[]): boolean =
   );
 };
 
-/** Whether most of the values with which somebody enters come again when somebody leaves. */
+/** Whether most of the values in `enter` lines recur in `exit` lines. */
 const isPaired = (samples: readonly Sample[], field: string, change: string): boolean => {
   const valuesOf = (type: LoggedChange): Set<string | undefined> =>
     new Set(samples.flatMap(({ record }) => (changeIn(record, change) === type ? [record[field]] : [])));

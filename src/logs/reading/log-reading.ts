@@ -231,7 +231,7 @@ const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
   return [...byWorker.values()].flatMap((own) => (own.length > 1 && Math.min(...own) >= SECOND ? Math.min(...own) : []));
 };
 
-/** By the fields that the libraries write unless they are told otherwise. */
+/** Logging libraries, recognised by their default fields. */
 const LIBRARIES: readonly (readonly [name: string, fields: readonly string[]])[] = [
   ['the short format', ['who', 'type', 'key']],
   ['Bunyan', ['v', 'name', 'hostname', 'pid', 'level', 'msg']],

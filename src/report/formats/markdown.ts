@@ -120,7 +120,7 @@ export const renderMarkdown = (reported: Reported): string => {
     ),
     ...members
       .filter((run) => withStory.has(run))
-      .map(({ result }) => block([shortTitleOf(result), ...narrativeOf(result, reported.display.cwd)])),
+      .map(({ result, label }) => block([shortTitleOf(result), ...narrativeOf(result, reported.display.cwd, card.test && { label })])),
   ];
   const groupBlocks = ({ title, meaning, advice, entries, needsAction, runs: members }: Group): string[] => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();
@@ -140,7 +140,7 @@ export const renderMarkdown = (reported: Reported): string => {
       ? [
           '### What if …',
           ...table(
-            ['what if', 'answer'],
+            ['situation', 'answer'],
             card.table.map((row) => answerRow(card.test ? { ...row, parts: [row.effect] } : row)),
           ),
         ]

@@ -16,6 +16,8 @@ const ICONS = { red: 'failed', yellow: 'warning', green: 'passed', grey: 'skippe
 /** For readers who do not know redlock-chaos. */
 const ABOUT_RUNS =
   'Processes (c1, c2, …) competed for a lock on real servers while faults were injected. The lock must never admit two of them at once.';
+const ABOUT_TEST =
+  'Copies of your program (c1, c2, …) ran on real servers while faults were injected. The holder is the copy with the lock.';
 const ABOUT_LOGS = 'redlock-chaos read the logs and looked for two holders of one lock at once. It injected no faults.';
 
 const FILES_SHOWN = 5;
@@ -54,15 +56,17 @@ const countsOf = ({ groups, skipped }: Scorecard): string => {
 export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunResult | undefined): string => {
   const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
+  const about = runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS;
   return [
     `<header>\n<h1>${icon(ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     only ? remarkOn(only) : '',
     ...[...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions].map((text) => `<p class="remark">${prose(text)}</p>\n`),
     card.test?.pin ? `<p class="remark">${PIN_IN_WORDS} <code>${html(card.test.pin)}</code></p>\n` : '',
-    runs.length === 0 ? '' : `<p class="about">${runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS}</p>\n`,
+    runs.length === 0 ? '' : `<p class="about">${card.test ? ABOUT_TEST : about}</p>\n`,
     failure === undefined ? '' : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
-    only ? '' : countsOf(card),
+    // The headline of `test` counts situations, and counts of runs would seem to contradict it.
+    only || card.test ? '' : countsOf(card),
     '</header>\n',
   ].join('');
 };

@@ -55,13 +55,24 @@ export const addedToReplay = ({ topology, on, infra }: Pick<RunResult, 'topology
 export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string[] =>
   tries.map(({ verdict, folder }, index) => `Try ${index + 1}: ${VERDICT_WORDS[verdict]}, ${relative(cwd, folder) || '.'}`);
 
-/** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. `replay`: the command that repeats a run. */
-export const narrativeOf = (run: RunResult, cwd: string, replay = 'redlock-chaos run --replay'): readonly string[] => {
+interface NarrativeOptions {
+  /** The command that repeats a run. */
+  readonly replay?: string;
+  /** Replaces the verdict's word and the expectation, which `test` does not go by. */
+  readonly label?: string;
+}
+
+/** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. */
+export const narrativeOf = (
+  run: RunResult,
+  cwd: string,
+  { replay = 'redlock-chaos run --replay', label }: NarrativeOptions = {},
+): readonly string[] => {
   const { accepted, outcome, doubts, failure, seed, infra } = run;
   const reason = reasonOf(run);
   const folder = relative(cwd, run.folder) || '.';
   return [
-    `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.`,
+    label === undefined ? `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.` : `Verdict: ${label}.`,
     ...(accepted === undefined ? [] : [`Accepted: ${accepted}`]),
     ...new Set([reason, ...(failure === undefined ? [] : [failure]), ...outcome, ...doubts.slice(0, DOUBTS_SHOWN)]),
     ...witnessInWords([run]),

@@ -19,7 +19,7 @@ import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts'
 import { dataSurvives, dataTrialsOf, isDataBug } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
-import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
+import { CLASS_LABELS, PASS_LABELS, type ScoredRun } from './scored-run.ts';
 
 export const OUTCOMES = [...FAILURE_CLASSES, 'survives', 'not-tested'] as const;
 export type AnswerOutcome = (typeof OUTCOMES)[number];
@@ -160,7 +160,7 @@ const dataBugIn = (runs: readonly ScoredRun[]) => {
 };
 const checkedInWords = (trials: DataFaultFacts | undefined): string => `checked in ${plural(trials?.held ?? 0, 'trial')}`;
 const NO_DATA_ANSWER = 'a check of the data gave no answer';
-const DATA_SURVIVES = { ...SURVIVES, label: 'the data survives', isOfData: true } as const;
+const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: true } as const;
 const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
 
 /** A caveat takes the place of "survives". */
@@ -302,11 +302,9 @@ const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): An
   return { ...row, ...DATA_SURVIVES, ...saying(checkedInWords(trials)) };
 };
 
-export const OTHER_SCENARIOS = 'other scenarios';
-
 const otherScenarios = (evidence: QuestionRuns): Answer | undefined => {
   if (evidence.runs.length + evidence.skipped.length === 0) return undefined;
-  const row = { question: OTHER_SCENARIOS, ...evidence };
+  const row = { question: 'other scenarios', ...evidence };
   const passed = evidence.runs.filter(hasPassed);
   const failure = failureIn(evidence.runs);
   if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };

@@ -26,6 +26,8 @@ export type GroupName =
 export interface GroupDefinition {
   readonly name: GroupName;
   readonly title: (runs: readonly ScoredRun[]) => string;
+  /** `test` has its own words for a pass. */
+  readonly titleInTest?: string;
   /** Follows a count: `2 with a bug`. */
   readonly label: string;
   readonly colour: Colour;
@@ -153,6 +155,23 @@ export const GROUPS: readonly GroupDefinition[] = [
     needsAction: false,
     fits: ({ result }) => result.verdict === 'unavailable',
   },
-  { name: 'data-safe', title: () => 'Data safe', label: 'data safe', colour: 'green', needsAction: false, fits: passedAs('DATA SAFE') },
-  { name: 'safe', title: () => 'Safe', label: 'safe', colour: 'green', needsAction: false, advice: longestHoldOf, fits: () => true },
+  {
+    name: 'data-safe',
+    title: () => 'Data safe',
+    titleInTest: 'Overlaps that the data survives',
+    label: 'data safe',
+    colour: 'green',
+    needsAction: false,
+    fits: passedAs('DATA SAFE'),
+  },
+  {
+    name: 'safe',
+    title: () => 'Safe',
+    titleInTest: 'Passed',
+    label: 'safe',
+    colour: 'green',
+    needsAction: false,
+    advice: longestHoldOf,
+    fits: () => true,
+  },
 ];

@@ -62,7 +62,11 @@ const groupOf = (
   const runs = entries.flatMap((entry) => entry.runs);
   // With an invariant, only its failure calls for a remedy.
   const advice = test?.data && name === 'limits' ? undefined : definition.advice?.(runs);
-  const texts = { title: definition.title(runs), ...(meaning !== undefined && { meaning }), ...(advice !== undefined && { advice }) };
+  const texts = {
+    title: (test && definition.titleInTest) ?? definition.title(runs),
+    ...(meaning !== undefined && { meaning }),
+    ...(advice !== undefined && { advice }),
+  };
   // `test` passes missing precautions and ignored bugs.
   const passes = test !== undefined && runs.every(({ status }) => status === 'passed');
   return {
@@ -111,6 +115,8 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
     ...(facts.data ? dataInWords(facts.data) : []),
     ...test.untested,
   ];
+  // The headline of `test` counts the ticks, and the other scenarios are no situation.
+  const showsOthers = others && !(test && ['survives', 'not-tested'].includes(others.outcome));
   return {
     ...(test && { test }),
     headline: test?.headline ?? headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
@@ -120,7 +126,7 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
       questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []),
     },
     answers,
-    table: isOneScenario && !facts?.data ? [] : [...(race ? [race] : []), ...answers, ...(others ? [others] : [])],
+    table: isOneScenario && !facts?.data ? [] : [...(race ? [race] : []), ...answers, ...(showsOthers ? [others] : [])],
     ...(isOneLock && { lock: { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) } }),
     servers: serversInWords(results),
     groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) => groupOf(definition, inGroup(definition.name), facts)),

@@ -22,6 +22,9 @@ export const CLASS_LABELS: Readonly<Record<FailureClass, string>> = {
   limit: 'limit',
 };
 
+/** The words of `test`. A mild scenario can pass while its question stays open, so only a question "survives". */
+export const PASS_LABELS = { SAFE: 'passed', 'DATA SAFE': 'the data survives' } as const;
+
 export interface ScoredRun {
   readonly result: RunResult;
   /** Its place among the runs of the command. */
@@ -94,7 +97,10 @@ export const statusInTest = (
   return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? 'passed' : 'failed';
 };
 
-export const labelInTest = ({ failureClass, word }: ScoredRun): string => (failureClass ? CLASS_LABELS[failureClass] : word.toLowerCase());
+export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
+  if (failureClass) return CLASS_LABELS[failureClass];
+  return word === 'SAFE' || word === 'DATA SAFE' ? PASS_LABELS[word] : word.toLowerCase();
+};
 
 const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   const { result, index } = run;
@@ -103,7 +109,7 @@ const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
       result,
       index,
       word: 'DATA SAFE',
-      label: 'data safe',
+      label: PASS_LABELS['DATA SAFE'],
       colour: 'green',
       status: 'passed',
       mistakes: [],

@@ -1,5 +1,5 @@
 /** Draws a timeline in characters: one row for each contender, then the faults, then the overlaps. */
-import { duration, plural } from '../../model/phrases.ts';
+import { duration, keyInProse, plural } from '../../model/phrases.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -51,7 +51,7 @@ const drawKey = ({ key, lanes, overlaps }: KeyTimeline, { nemesis }: Timeline, {
 
 const title = (key: string, { scale, margin, style }: Canvas): string => {
   const note = `one column = ${duration(scale.column)}`;
-  const name = cutTo(style.text(key), style.width - note.length - 14);
+  const name = cutTo(style.text(keyInProse(key)), style.width - note.length - 14);
   const gap = Math.max(2, margin + scale.columns - 10 - widthOf(name) - note.length);
   return ` ${style.bold('TIMELINE')}  ${name}${' '.repeat(gap)}${style.dim(note)}`;
 };

@@ -204,7 +204,7 @@ const fenced = (ledger: Readonly<Record<string, number>>): RunResult['checks'] =
   { ...check('fencing', 'pass', '', ''), values: { checked: 1 } },
 ];
 
-/** Somebody was told that it had lost the lock, and so many never were. */
+/** One holder got a lost signal, and this many did not. */
 const lostSignalCheck = (never: number): RunResult['checks'] => [{ ...check('lost-signal', 'info', '', ''), values: { told: 1, never } }];
 
 describe('the report', () => {

@@ -2,7 +2,6 @@
 
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/life.ts';
-import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import type { Group, Scorecard } from '../scorecard/scorecard.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
@@ -34,8 +33,7 @@ export const offersOnBugs = ({ groups }: Scorecard, { replay }: TestVerdict, sty
 
 /** A failed test needs its room for the proof, so questions that are open for one reason share a row. */
 const rowsOf = ({ table, headline }: Scorecard): AnswerRow[] => {
-  const shown = table.filter(({ question, colour }) => question !== OTHER_SCENARIOS || colour === 'red' || colour === 'yellow');
-  const sets = grouped(shown, ({ outcome, effect, question }) =>
+  const sets = grouped(table, ({ outcome, effect, question }) =>
     headline.colour === 'red' && outcome === 'not-tested' ? effect : question,
   );
   return [...sets.values()]

@@ -30,7 +30,7 @@ const through = ({ links }: Cluster, name: string): RedisConnection =>
 
 type Sabotage = (cluster: Cluster) => Promise<unknown>;
 
-/** What would make a fault not land: somebody removes the toxics again. */
+/** Keeps a fault from landing, by removing its toxics. */
 const removeToxics: Sabotage = async ({ links }) => {
   for (const link of links) for (const name of await link.toxics()) await link.remove(name);
 };

@@ -1,4 +1,4 @@
-/** How a contender's end is told, on real processes. */
+/** How a contender's end is reported, on real processes. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ const RELEASES = 'https://github.com/Shopify/toxiproxy/releases/download';
 const MODULE = `github.com/Shopify/toxiproxy/v2/cmd/server@v${VERSION}`;
 const DOWNLOAD_LIMIT: Millis = 120_000;
 
-/** As releases call it. */
+/** The architecture's name in Toxiproxy's releases. */
 const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
 
 const download = async (url: string, file: string): Promise<void> => {

@@ -113,7 +113,7 @@ export class GrantTimes {
 
   #measured(): CheckResult['measured'] {
     const [afterPromotion, afterHealing] = [this.#promotion?.took, this.#lastHealing?.took];
-    if (!this.#lastGrant) return { what: 'grants', value: 'none' };
+    if (!this.#lastGrant) return { what: 'grants', value: this.#run.holds.all.length > 0 ? 'not recorded' : 'none' };
     // Without recorded answers, the grant may be the old primary's.
     const nextGrant = this.#lastGrant.answers.length > 0 ? 'its first' : 'the next';
     if (afterPromotion !== undefined) return { what: `from promotion to ${nextGrant} grant`, value: duration(millis(afterPromotion)) };

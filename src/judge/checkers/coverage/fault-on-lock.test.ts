@@ -6,7 +6,7 @@ import { Coverage } from './coverage.ts';
 
 type Said = Readonly<Record<number, NodeAnswer['said']>>;
 
-/** Redis with these numbers, and what is told of a lock on them. */
+/** Redis with these numbers, and the story of a lock on them. */
 class Servers {
   readonly #topology: Begin['topology'];
   readonly #nodes: readonly string[];
@@ -22,7 +22,7 @@ class Servers {
   inside = (story: HistoryBuilder, who: string, ...on: readonly number[]): HistoryBuilder =>
     story.acquire(who, { nodes: on.length > 0 ? on.map((node) => `redis-${node}`) : this.#nodes }).enter(who);
 
-  /** An attempt that was in vain. */
+  /** A refused attempt. */
   asks = (story: HistoryBuilder, who: string, said: Said = this.#all('refused'), detail?: string): HistoryBuilder => {
     const op = story.invoke(who, 'acquire');
     return story.line(who, { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no', answers: this.answers(story, said, detail) });

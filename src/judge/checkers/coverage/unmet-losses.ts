@@ -85,7 +85,7 @@ export const unmetLossesOfWork = (run: RunState, before: readonly CheckResult[])
   return run.holds.all.flatMap((hold) => lossOfWork(hold, run) ?? []).slice(0, MOST_FINDINGS);
 };
 
-/** Whether the standstill lasted for most of the time in which somebody could have met the holder. */
+/** Whether the standstill lasted for most of the time in which a rival could have entered beside the holder. */
 const isDuring = (loss: Finding, standstill: Finding): boolean => {
   const { from = 0, to = from } = loss;
   return 2 * (Math.min(to, standstill.to ?? 0) - Math.max(from, standstill.from ?? 0)) > to - from;

@@ -12,7 +12,7 @@ const check = (events: readonly HistoryEvent[]) => {
   return runChecker(MutualExclusion, events, begin);
 };
 
-/** c1 is a program. What comes then is told, and c2 enters meanwhile. */
+/** c1 is a program. The caller adds its next events, and c2 enters meanwhile. */
 const story = (then: (story: HistoryBuilder) => HistoryBuilder): HistoryBuilder =>
   then(new HistoryBuilder().acquire('c1').line('c1', { type: 'enter', op: 1, key: KEY, program: true }).read('c1', ''));
 

@@ -166,9 +166,11 @@ const latency: ForApplication = (application) => {
 /** The holder leaves in time behind a cut link, so its release arrives when a rival has the lock. A third copy shows whether that frees it. */
 const delayedRelease: ForApplication = (application) => {
   const { lease, isLeader, worksOnce, period } = application;
-  if (isLeader) return { why: 'delays a release, and a leader does not release its lock' };
-  if (worksOnce || period !== undefined) return { why: 'needs work that is done again after a release' };
-  if (lease === undefined) return { why: 'needs a lock that ends while its holder is cut off, and no lease was measured' };
+  if (isLeader) return { why: 'delays a release, and a leader does not release its lock', inShort: 'a leader sends no release to delay' };
+  if (worksOnce || period !== undefined)
+    return { why: 'needs work that is done again after a release', inShort: 'needs work that recurs at once' };
+  if (lease === undefined)
+    return { why: 'needs a lock that ends while its holder is cut off, and no lease was measured', inShort: 'needs a lock with a lease' };
   const stay = safeStayOf(application);
   const steps: Step[] = [
     { ...onHolder(application, 'cut', stay), detain: { gate: 'exit', until: 'done', atMost: stay }, inject: CUT },
@@ -264,7 +266,7 @@ const clockJump: ForApplication = (application, topology) => {
 
 /** A scheduler stands still after its clock has gone back, so the story ends with the clocks ahead. */
 const clockSkew: ForApplication = (application) => {
-  if (application.period !== undefined) return { why: 'would move a copy into another period' };
+  if (application.period !== undefined) return { why: 'would move a copy into another period', inShort: 'a jump would change the period' };
   const stay = safeStayOf(application);
   // A rival that backs off must still ask during the rest of the stay.
   const calm = Math.round(Math.max(0, stay - (application.backOff ?? 0)) / 3);

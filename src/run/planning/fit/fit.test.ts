@@ -138,3 +138,19 @@ it.each<[RegExp, Story]>([
 ])('refuses a story: %s', (why, single) => {
   expect(() => planRun(scenario({ single }), 'single', { lockOptions: {} }, 's')).toThrow(why);
 });
+
+it.each([
+  [{}, /^needs work that calls \$WORK_URL\/KEY$/],
+  [{ callsWork: true }, /^the test waits for events that this program does not record$/],
+] as const)('offers the work address only to a program that does not call it (%o)', (service, inShort) => {
+  const traits = { key: 'a', word: 'a', extends: false, sameValue: false, fenced: false, jobDuration: 200 };
+  const lock = customLockDefinition({
+    source: { kind: 'program', command: ['worker'] },
+    on: 'single',
+    traits: { ...traits, service: { hasOwnWork: true, ...service } },
+  });
+  const single = story(undefined, { steps: [{ name: 'one', when: { on: 'event', type: 'invoke' }, let: [] }] });
+  expect(() => planRun(scenario({ single }), lock, { lockOptions: {} }, 's')).toThrow(
+    expect.objectContaining({ inShort: expect.stringMatching(inShort) }),
+  );
+});

@@ -44,7 +44,7 @@ export const possibleOnUsersServers: Rule = ({ story, lock }) => {
   if (story.inTurn && serverNames.length < 2)
     return {
       why: `needs several servers of your own, and there is ${serverNames.length === 0 ? 'none' : 'only one'}`,
-      inShort: 'needs a cluster of your own (repeat --server)',
+      inShort: 'needs several --server commands',
       hint: "Repeat --server 'COMMAND' for each member of a cluster.",
     };
   if (sharesLinks && faultsOf(story).some((fault) => checkFault(fault).needs.contenders.length > 0))

@@ -5,7 +5,7 @@ import { RedisServer } from '../redis/server.ts';
 /** The node's identity in the cluster. */
 export interface Membership {
   readonly id: string;
-  /** The `host:port` that clients are told. */
+  /** The `host:port` that is announced to clients. */
   readonly announced: string;
 }
 
