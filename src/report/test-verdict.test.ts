@@ -209,6 +209,12 @@ describe('with an invariant', () => {
     expect(cardOf({ trials: 5, held: 4 }, []).test?.exitCode).toBe(3);
   });
 
+  it('blames the race if a pause was harmless only at the requests without it', () => {
+    const faults = { race: { trials: 6, held: 1, isBroken: true }, pause: { trials: 1, held: 1 } } as const;
+    const { answers } = scorecardOf(made([passed('calls-in-turn')], { data: { requests: 6, faults, withoutLock: 'a race' } }));
+    expect(answers.find(({ question }) => question === 'the holder is paused')?.effect).toContain('a race');
+  });
+
   describe('the headline', () => {
     const verified = (scenario: string) => ({ ...passed(scenario), checks: [check('data', 'pass', '', '')] });
     const held = { trials: 5, held: 5 };

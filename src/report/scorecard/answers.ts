@@ -16,7 +16,7 @@ import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts'
 import type { SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
-import { dataSurvives, dataTrialsOf, isDataBug } from './data-answers.ts';
+import { dataSurvives, dataTrialsOf, isDataBug, whyDataIsOpen } from './data-answers.ts';
 import { effectOfPass, harmOfCaveat } from './effects.ts';
 import { caveatsOf, jobNotesOf } from './job-notes.ts';
 import { CLASS_LABELS, PASS_LABELS, type ScoredRun } from './scored-run.ts';
@@ -159,7 +159,6 @@ const dataBugIn = (runs: readonly ScoredRun[]) => {
     : bug;
 };
 const checkedInWords = (trials: DataFaultFacts | undefined): string => `checked in ${plural(trials?.held ?? 0, 'trial')}`;
-const NO_DATA_ANSWER = 'a check of the data gave no answer';
 const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: true } as const;
 const NOT_TESTED = { outcome: 'not-tested', isAccepted: false, colour: 'grey', label: LABELS['not-tested'] } as const;
 
@@ -276,8 +275,7 @@ export const answersOf = ({
     if (dataSurvives(data, id) || (overlaps && survives(evidence))) {
       return { ...row, ...DATA_SURVIVES, ...saying(overlaps ? 'work overlaps, but does no harm' : checkedInWords(trials)) };
     }
-    if (data?.withoutLock !== undefined)
-      return { ...row, ...NOT_TESTED, ...saying(trials?.skipped ?? (trials ? NO_DATA_ANSWER : data.withoutLock)) };
+    if (data?.withoutLock !== undefined) return { ...row, ...NOT_TESTED, ...saying(trials ? whyDataIsOpen(trials) : data.withoutLock) };
     if (!survives(evidence)) return { ...row, ...NOT_TESTED, ...whyOpen(id, evidence) };
     const passed = evidence.runs.filter(hasPassed);
     return { ...row, ...SURVIVES, effect: effectOfPass(passed, id), parts: joined([namesOf(passed), ...gapsIn(evidence)], '. ') };
@@ -298,7 +296,7 @@ export const isSuspect = (run: ScoredRun): boolean =>
 const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): Answer => {
   const [row, trials] = [{ question: 'two calls run at once', runs, skipped: [], notRun: [] }, dataTrialsOf(data, undefined)];
   if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
-  if (!dataSurvives(data, undefined)) return { ...row, ...NOT_TESTED, ...saying(NO_DATA_ANSWER) };
+  if (!dataSurvives(data, undefined)) return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(trials)) };
   return { ...row, ...DATA_SURVIVES, ...saying(checkedInWords(trials)) };
 };
 

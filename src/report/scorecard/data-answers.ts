@@ -1,6 +1,6 @@
 /** What the trials of the data add to the answer of `test`. */
 
-import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault } from '../../model/data.ts';
+import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
 import { checkOf } from '../../model/failures.ts';
 import { plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
@@ -19,6 +19,10 @@ export const dataTrialsOf = (data: DataFacts | undefined, question: QuestionId |
 /** The invariant has held in every trial of the question. Only a kill is tried at a request at which a race breaks it. */
 export const dataSurvives = (data: DataFacts | undefined, question: QuestionId | undefined): boolean =>
   hasHeld(dataTrialsOf(data, question)) && (question === 'holder-dies' || !data?.faults['race']?.isBroken);
+
+/** For trials that have neither broken the data, nor shown that it survives. If all have held, a race has kept them from some requests. */
+export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string =>
+  trials?.skipped ?? (hasHeld(trials) ? RACE_FIRST : 'a check of the data gave no answer');
 
 /** Holders overlapped, and broke no duty. */
 export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean =>
