@@ -5,7 +5,7 @@ const hideUnless = (selector: string, isShown: (element: HTMLElement) => boolean
 };
 
 export const addSearch = (): void => {
-  if (!document.querySelector('.counts')) return;
+  if (!document.querySelector('.group, #skipped')) return;
   const field = Object.assign(document.createElement('input'), { type: 'search', placeholder: 'Find a run', ariaLabel: 'Find a run' });
   const nothing = Object.assign(document.createElement('p'), { className: 'about', textContent: 'No run matches.', hidden: true });
   field.addEventListener('input', () => {
