@@ -215,6 +215,11 @@ describe('with an invariant', () => {
     expect(answers.find(({ question }) => question === 'the holder is paused')?.effect).toContain('a race');
   });
 
+  it.each([renderMarkdown, renderJunit, renderGithub])('gives a replay its variables in every format (%#)', (render) => {
+    const data = { requests: 6, faults: {}, replayOptions: ['--env', 'PORT={listen}'] };
+    expect(render(made([BUG], { data }))).toMatch(/--replay \S+ --env 'PORT=\{listen\}'/);
+  });
+
   describe('the headline', () => {
     const verified = (scenario: string) => ({ ...passed(scenario), checks: [check('data', 'pass', '', '')] });
     const held = { trials: 5, held: 5 };

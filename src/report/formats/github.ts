@@ -46,7 +46,9 @@ export const renderGithub = (reported: Reported): string => {
       .filter(({ status }) => status !== 'passed')
       .map(({ result, word, mistakes }) => ({
         title: `${shortTitleOf(result)}: ${word}`,
-        lines: [...new Set([reasonOf(result), ...classInWords(result, mistakes), ...narrativeOf(result, display.cwd)])],
+        lines: [
+          ...new Set([reasonOf(result), ...classInWords(result, mistakes), ...narrativeOf(result, display.cwd, { test: reported.test })]),
+        ],
       })),
   ];
   const shown = errors.length > SHOWN ? errors.slice(0, SHOWN - 1) : errors;

@@ -25,13 +25,13 @@ const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 /** XML cannot contain most control characters, not even escaped. */
 const xml = (text: string): string => escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
-const testOf = ({ result: run, status, word, mistakes }: ScoredRun, cwd: string): TestCase => ({
+const testOf = ({ result: run, status, word, mistakes }: ScoredRun, cwd: string, test: Reported['test']): TestCase => ({
   suite: run.scenario,
   name: titleOf(run),
   seconds: durationOf(run) / 1_000,
   ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
   message: `${word}: ${reasonOf(run)}`,
-  lines: [...narrativeOf(run, cwd), ...classInWords(run, mistakes)],
+  lines: [...narrativeOf(run, cwd, { test }), ...classInWords(run, mistakes)],
 });
 
 const objectionsIn = (reported: Reported): TestCase[] =>
@@ -45,7 +45,7 @@ const objectionsIn = (reported: Reported): TestCase[] =>
   }));
 
 const testsOf = ({ skipped, failure, display, ...made }: Reported): TestCase[] => [
-  ...scoredRunsOf(made).map((run) => testOf(run, display.cwd)),
+  ...scoredRunsOf(made).map((run) => testOf(run, display.cwd, made.test)),
   ...skipped.map(
     ({ scenario, lock, reason }): TestCase => ({
       suite: scenario,

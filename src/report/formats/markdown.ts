@@ -120,7 +120,9 @@ export const renderMarkdown = (reported: Reported): string => {
     ),
     ...members
       .filter((run) => withStory.has(run))
-      .map(({ result, label }) => block([shortTitleOf(result), ...narrativeOf(result, reported.display.cwd, card.test && { label })])),
+      .map(({ result, label }) =>
+        block([shortTitleOf(result), ...narrativeOf(result, reported.display.cwd, card.test && { label, test: reported.test })]),
+      ),
   ];
   const groupBlocks = ({ title, meaning, advice, entries, needsAction, runs: members }: Group): string[] => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();

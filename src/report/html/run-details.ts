@@ -1,8 +1,10 @@
 /** All that the page says of one run: what happened, the timeline, the checks, and how to repeat it. */
+
 import { relative } from 'node:path';
 import { mistakesOf } from '../../judge/verdict/mistakes.ts';
 import { CHECKS } from '../../model/failures.ts';
 import { plural } from '../../model/phrases.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
 import type { CheckResult, CheckVerdict, Finding, Quote, RunResult } from '../../model/verdict.ts';
 import { addedToReplay, triesOf } from '../outcome/run-in-words.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
@@ -55,15 +57,15 @@ const part = (title: string, content: string): string => `<section class="part">
 const sentences = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : part(title, lines.map((line) => `<p>${html(line)}</p>`).join('\n'));
 
-const replayOf = (run: RunResult, cwd: string): string => {
+const replayOf = (run: RunResult, cwd: string, test: TestFacts | undefined): string => {
   const folder = relative(cwd, run.folder) || '.';
-  const command = shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder]) + addedToReplay(run);
+  const command = shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder]) + addedToReplay(run, test);
   const facts = `Expected: ${expectedInWords(run)}. Seed ${run.seed}, ${run.infra}. The history has ${plural(run.events, 'event')}: ${folder}/history.jsonl`;
   return part('Run it again', `<pre class="command">${html(command)}</pre><p><small>${html(facts)}</small></p>`);
 };
 
 /** `hasAdvice`: the scorecard already says what to change. */
-export const runDetails = async (run: RunResult, { historyOf, display }: Reported, hasAdvice: boolean): Promise<string> => {
+export const runDetails = async (run: RunResult, { historyOf, display, test }: Reported, hasAdvice: boolean): Promise<string> => {
   const timeline = await timelineOf(run, historyOf(run), MOST_LINES);
   const mistakes = hasAdvice ? [] : mistakesOf(run).filter(({ advice }) => advice !== undefined);
   const picture =
@@ -78,6 +80,6 @@ export const runDetails = async (run: RunResult, { historyOf, display }: Reporte
     sentences('Tries', triesOf(run, display.cwd)),
     part('Timeline', picture),
     checks.length === 0 ? '' : part('Checks', `<ul class="checks">\n${checks.join('\n')}\n</ul>`),
-    run.scenario === '' ? '' : replayOf(run, display.cwd),
+    run.scenario === '' ? '' : replayOf(run, display.cwd, test),
   ].join('');
 };

@@ -1,8 +1,11 @@
 /** What reports say of one run: its title, its reason and its story. */
+
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
+import { shellWords } from '../text/shell-words.ts';
 import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
 export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
@@ -46,7 +49,9 @@ export const reasonOf = ({ verdict, expected, asExpected, checks, outcome, doubt
 const DOUBTS_SHOWN = 10;
 
 /** What `--replay` needs beside the folder: the address of a server that runs already is not stored. */
-export const addedToReplay = ({ topology, on, infra }: Pick<RunResult, 'topology' | 'on' | 'infra'>): string => {
+export const addedToReplay = ({ topology, on, infra }: Pick<RunResult, 'topology' | 'on' | 'infra'>, test?: TestFacts): string => {
+  const options = test?.data?.replayOptions ?? [];
+  if (options.length > 0) return ` ${shellWords(options)}`;
   if (on) return ` --on ${on}`;
   return topology === 'other' ? ` ${infra === 'docker' ? '--stack' : '--server'} … --env …` : '';
 };
@@ -60,13 +65,14 @@ interface NarrativeOptions {
   readonly replay?: string;
   /** Replaces the verdict's word and the expectation, which `test` does not go by. */
   readonly label?: string;
+  readonly test?: TestFacts | undefined;
 }
 
 /** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. */
 export const narrativeOf = (
   run: RunResult,
   cwd: string,
-  { replay = 'redlock-chaos run --replay', label }: NarrativeOptions = {},
+  { replay = 'redlock-chaos run --replay', label, test }: NarrativeOptions = {},
 ): readonly string[] => {
   const { accepted, outcome, doubts, failure, seed, infra } = run;
   const reason = reasonOf(run);
@@ -80,7 +86,7 @@ export const narrativeOf = (
     ...triesOf(run, cwd),
     ...(run.scenario === ''
       ? quotesOf(run)
-      : [`Seed ${seed}, ${infra}. History: ${folder}/history.jsonl`, `Again: ${replay} ${folder}${addedToReplay(run)}`]),
+      : [`Seed ${seed}, ${infra}. History: ${folder}/history.jsonl`, `Again: ${replay} ${folder}${addedToReplay(run, test)}`]),
   ].filter((line) => line !== '');
 };
 
