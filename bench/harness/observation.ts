@@ -22,7 +22,7 @@ const groupSchema = z.array(
   z.object({ name: z.string().optional(), causeUnknown: z.boolean().optional(), scenarios: z.array(z.string()) }),
 );
 
-const testSchema = z.object({
+export const testSchema = z.object({
   failure: z.string().optional(),
   runs: z.array(z.unknown()),
   groups: z.object({ bugs: groupSchema, precautions: groupSchema }),

@@ -1,0 +1,82 @@
+# Two reports for each symptom. The list, with what counts as each symptom, was fixed before any run.
+- name: pgqueuer-stuck-job
+  report: https://github.com/janbjorge/pgqueuer/issues/475
+  symptom: { names: [delivery:overdue, liveness], scenario: kill-holder }
+  options: &postgres-queue [--on, postgresql-single, --setup, "{worker} setup", --delivery, at-least-once, --job-deadline, 20s]
+  buggy: ["0.25.0", limited]
+  control: ["0.25.1", limited]
+  worker: &pgqueuer { sources: [pgqueuer_app.py, work_address.py], package: pgqueuer, with: { asyncpg: "0.30.0", aiohttp: "3.9.5" } }
+- name: bull-stuck-after-reconnect
+  report: https://github.com/OptimalBits/bull/issues/1873
+  symptom: { names: [liveness] }
+  options: &redis-queue [--on, single, --delivery, at-least-once, --job-deadline, 20s]
+  buggy: ["3.18.0"]
+  control: ["3.18.0", patient]
+  worker: { sources: [bull-app.mjs, work-address.mjs], package: bull, with: { ioredis: "4.27.9" } }
+
+- name: taskiq-lost-job
+  report: https://github.com/taskiq-python/taskiq-redis/pull/82
+  symptom: { names: [delivery:overdue], scenario: kill-holder }
+  options: *redis-queue
+  buggy: ["1.0.5"]
+  control: ["1.0.8", reclaim]
+  worker: { sources: [taskiq_app.py, work_address.py], package: taskiq-redis, with: { taskiq: "0.11.17", aiohttp: "3.9.5" } }
+- name: dramatiq-lost-job
+  report: https://github.com/Bogdanp/dramatiq/issues/64
+  symptom: { names: [delivery:overdue], scenario: kill-holder }
+  options: *redis-queue
+  buggy: ["1.0.0"]
+  control: ["1.2.0", reclaim]
+  worker: { sources: [dramatiq_app.py, work_address.py], package: dramatiq, with: { redis: "2.10.6" } }
+
+- name: arq-cron-twice
+  report: https://github.com/python-arq/arq/issues/196
+  symptom: { names: [once-per] }
+  options: [--on, single, --once-per, 5s]
+  buggy: ["0.19.1"]
+  control: ["0.20"]
+  worker:
+    sources: [arq_app.py, work_address.py]
+    package: arq
+    with: { aioredis: "1.3.1", pydantic: "1.10.13", aiohttp: "3.8.6" }
+    runtime: python-3.7
+- name: pgqueuer-long-job-twice
+  report: https://github.com/janbjorge/pgqueuer/issues/430
+  symptom: { names: [mutual-exclusion, continuity], scenario: long-work }
+  options: *postgres-queue
+  buggy: ["0.21.1"]
+  control: ["0.24.0"]
+  worker: *pgqueuer
+
+- name: pg-boss-early-stop
+  report: https://github.com/timgit/pg-boss/issues/421
+  symptom: { names: [delivery:overdue], scenario: deploy }
+  options: *postgres-queue
+  buggy: ["9.0.3"]
+  control: ["9.0.3", await-stopped]
+  worker: { sources: [pg-boss-app.mjs, work-address.mjs], package: pg-boss }
+- name: graphile-locked-after-deploy
+  report: https://github.com/graphile/worker/issues/526
+  symptom: { names: [delivery:overdue], scenario: deploy-timeout }
+  options: *postgres-queue
+  buggy: ["0.16.6"]
+  control: ["0.16.6", abort]
+  worker: { sources: [graphile-app.mjs, work-address.mjs], package: graphile-worker }
+
+- name: coredis-kept-after-error
+  report: https://github.com/alisaifee/coredis/pull/370
+  symptom: { names: [residue, liveness], scenario: work-fails }
+  options: [--on, single]
+  buggy: ["6.6.1"]
+  control: ["6.7.0"]
+  worker: { sources: [coredis_app.py, work_address.py], package: coredis, with: { aiohttp: "3.9.5" } }
+- name: pglocks-kept-after-error
+  report: https://github.com/Xof/django-pglocks/issues/21
+  symptom: { names: [residue, liveness], scenario: work-fails }
+  options: [--on, postgresql-single, --setup, "{worker} setup"]
+  buggy: ["1.0.4"]
+  control: ["1.0.4", outside]
+  worker:
+    sources: [django_pglocks_app.py, work_address.py]
+    package: django-pglocks
+    with: { django: "4.2.16", dj-database-url: "2.2.0", psycopg2-binary: "2.9.10", six: "1.17.0" }
