@@ -107,6 +107,15 @@ it('prefers the lock to a marker that is set under it, and is named after the wo
   expect(findLock(talk.run, { trustsNames: true })?.name).toBe('mutex');
 });
 
+it("takes no finished job's record for the lock of later jobs", () => {
+  const record = (talk: Copies, copy: string, round: number) => {
+    const key = `job:mail-${round}-eu`;
+    talk.send(copy, 'SET NX', 'OK', { what: 'created', key }).work(copy, `mail-${round}-eu`).wait(5);
+    talk.send(copy, 'EXPIRE', '1', { what: 'renewed', ttl: 600_000, key }).wait(400);
+  };
+  expect(lockOf(record, Array(6).fill('c1'))).toBeUndefined();
+});
+
 it("takes no job's record for its lock", () => {
   const record = (talk: Copies, copy: string, round: number) => {
     const key = `job:${round}`;

@@ -242,11 +242,14 @@ export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: 
   const seen = run.turns.held
     .flatMap((hold) => sightingsOf(hold, run))
     .filter((one) => matchesPattern(pattern, one.entry.key) && lastsThroughWork(one, run));
-  const [best] = [...grouped(seen, formOf).values()]
+  const candidates = [...grouped(seen, formOf).values()]
     .map((all) => withOneKeyEach(all) ?? [])
-    .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }))
+    .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }));
+  // The record of a finished job stays, and so lasts through its worker's later jobs as a leader's lock would.
+  const records = new Set(candidates.filter(isRecordOfJobs).flatMap((candidate) => [...keysOf(candidate).values()]));
+  const [best] = candidates
     .filter(({ naming, sightings }) => !trustsNames || naming !== undefined || sightings.some(({ entry }) => releaseOf(entry)))
-    .filter((candidate) => isConfirmed(candidate, run) && !isRecordOfJobs(candidate))
+    .filter((candidate) => isConfirmed(candidate, run) && !candidate.sightings.some(({ entry }) => records.has(entry.key)))
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
     .toSorted((one, other) => other.signs.map((sign, index) => sign - (one.signs[index] ?? 0)).find(Boolean) ?? 0);
