@@ -80,3 +80,26 @@
     sources: [django_pglocks_app.py, work_address.py]
     package: django-pglocks
     with: { django: "4.2.16", dj-database-url: "2.2.0", psycopg2-binary: "2.9.10", six: "1.17.0" }
+
+# These guided the work on the product, and are not among the ten.
+- name: bullmq-closing-unrenewed
+  report: https://github.com/taskforcesh/bullmq/issues/2258
+  symptom: { names: [continuity:dropped-at-shutdown] }
+  options: *redis-queue
+  buggy: ["4.12.7"]
+  control: ["4.12.8"]
+  worker: { sources: [bullmq-app.mjs, work-address.mjs], package: bullmq }
+- name: saq-killed-job-lost
+  report: https://github.com/tobymao/saq/issues/127
+  symptom: { names: [delivery:overdue], scenario: kill-holder }
+  options: *redis-queue
+  buggy: ["0.12.8"]
+  control: ["0.13.2"]
+  worker: { sources: [saq_app.py, work_address.py], package: saq, with: { redis: "4.6.0", aiohttp: "3.9.5" } }
+- name: knex-migration-twice
+  report: https://github.com/knex/knex/issues/4495
+  symptom: { names: [delivery:repeated], scenario: slow-copy-4 }
+  options: [--on, postgresql-single, --setup, "{worker} setup", --delivery, at-most-once]
+  buggy: ["0.21.12"]
+  control: ["0.21.12", transaction]
+  worker: { sources: [knex-app.mjs, work-address.mjs], package: knex, with: { pg: "8.11.3" } }
