@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { KEY } from '../../history/history-builder.fixture.ts';
 import type { FoundLock } from '../../model/found-lock.ts';
+import { waitedOutLease } from '../checkers/availability/left-lease.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
 const ENDLESS = { what: 'created' } as const;
@@ -164,4 +165,5 @@ it.each([
     .line('c1/1', { type: 'enter', ...hold });
   talk.wait(50).line('c1/1', { type: 'exit', ...hold, rejected: 'failed' });
   expect(talk.repeat(2 * seconds, () => talk.wait(500).send('c1', 'PEXPIRE', '1', RENEWED)).breaches).toEqual(breaches);
+  expect(waitedOutLease(talk.run)).toBeUndefined();
 });
