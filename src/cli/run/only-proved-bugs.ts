@@ -1,13 +1,17 @@
-/** Deploys, failing work and slow copies were added to commands that users already run in CI. Unless they are named, only a proved bug fails them. */
+/** Deploys, failing work, slow copies and a queue's outage were added to commands that users already run in CI. Unless they are named, only a proved bug fails them. */
 
 import { failureClassOf } from '../../judge/verdict/failure-class.ts';
+import { applicationOf } from '../../model/custom-lock.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { hasFault } from '../../run/planning/story-steps.ts';
 import type { Cell } from '../selection/selection.ts';
 
+const isOutageOfQueue = ({ lock, story }: Cell['plan']): boolean =>
+  applicationOf(lock.customLock?.traits) !== undefined && story.coverage.faultsMeetLiveLock === false;
+
 export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean =>
-  overrides.chosen === 'with-all' && hasFault(plan.story, 'sparesLock');
+  overrides.chosen === 'with-all' && (hasFault(plan.story, 'sparesLock') || isOutageOfQueue(plan));
 
 /** A missing precaution or a limit is tolerated. A run without an answer becomes a skip, with its reason. */
 export const unlessProvedBug = (result: RunResult): RunResult => {

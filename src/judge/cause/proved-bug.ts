@@ -47,12 +47,20 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
   return withoutFault === true || faults.every(({ injectLine }) => injectLine > Math.max(...lines) && lines.length > 0);
 };
 
+/** Two copies have worked on different jobs at once, so the lock that one job leaves behind stops no other. */
+const hasIndependentJobs = ({ work: { pieces } }: Facts['run']): boolean =>
+  pieces.some(({ copy, key, began, ended = began }) =>
+    pieces.some((other) => other.copy !== copy && other.key !== key && other.began.at > began.at && other.began.at < ended.at),
+  );
+
 /** Whether a fault that was still on, or a dead contender's lock of unknown length, can have kept the others out. */
-const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run: { begin, faults, lock } }: Facts): boolean => {
+const mayBeHindered = ({ lines }: Finding, failures: readonly Finding[], { run }: Facts): boolean => {
+  const { begin, faults, lock } = run;
   const end = Math.max(...lines);
   if (faults.between(end, end).some(({ kind }) => !effectsOf(kind).killsContender)) return true;
   // A scheduler may put failed work off for minutes. A queue must go on with its other jobs.
-  if (!begin.jobs && faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return true;
+  if (faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return !begin.jobs;
+  if (begin.jobs && run.turns.deaths.length === 0 && hasIndependentJobs(run)) return false;
   const hasUnknownEnd = (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
   return hasUnknownEnd && faults.between(0, end).length > 0 && !failures.some(({ check }) => check === 'residue');
 };

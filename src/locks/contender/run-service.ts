@@ -22,6 +22,8 @@ const JOB_PAUSE: Millis = 4 * USUAL_WORK;
 const RERUN_PAUSE: Millis = 200;
 /** A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other runs. */
 const [QUICK_RERUNS, SLOW_RERUN_PAUSE] = [8, 2_000];
+/** A copy that ends at every start while its server is down must not use up its starts before the server is back. */
+const [QUICK_STARTS, SLOW_START_PAUSE] = [20, 1_000];
 
 interface ServiceContext {
   readonly gates: Gates;
@@ -107,6 +109,7 @@ export const runService = async (assignment: Assignment, customLock: CustomLockA
   if (hasOwnWork(customLock) || startsLate) ready();
   if (startsLate || (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates')) await gates.pass('acquire');
   if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) await started;
+  if (service?.application && assignment.incarnation > QUICK_STARTS) await pause(SLOW_START_PAUSE, stop).catch(() => {});
   for (let ends = 0; !stop.aborted; ends += 1)
     try {
       await runCommand(assignment, customLock, { ...context, ready });

@@ -49,6 +49,12 @@ it('asks a lock without a lease all but one', () => {
   expect(questionsOf({ ...QUEUE, lease: undefined, takeover: 200 }, 'postgresql').size).toBe(9);
 });
 
+it('keeps the server of a queue down for longer than its clients retry', () => {
+  const outageOf = (application: Application) => storiesOf(application, 'single').find(({ name }) => name === 'idle-restart')?.story;
+  expect(outageOf({ ...QUEUE, jobs: {} })?.steps.at(-1)).toMatchObject({ when: { plus: 13_000 }, heal: ['restart'] });
+  expect([QUEUE, { ...QUEUE, jobs: {}, worksOnce: true as const }].map(outageOf)).toEqual([undefined, undefined]);
+});
+
 it('writes stories that a replay can read', () => {
   const variants = [QUEUE, SCHEDULED, FREQUENT, { ...QUEUE, worksOnce: true as const }, { ...QUEUE, renews: false, takeover: null }];
   for (const { name, story } of variants.flatMap((application) => storiesOf(application, 'sentinel'))) {

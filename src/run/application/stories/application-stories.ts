@@ -32,6 +32,7 @@ import {
 } from './application-steps.ts';
 import { deployStory } from './deploy-story.ts';
 import { failingWorkStory } from './failing-work-story.ts';
+import { outageStory } from './outage-story.ts';
 
 /** @returns the reason if the application cannot be asked this, and undefined if the story is for other servers */
 type ForApplication = (application: Application, topology: TopologyKind) => Story | Objection | undefined;
@@ -292,6 +293,7 @@ export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   latency,
   'delayed-release': delayedRelease,
   'crash-restart': crashRestart,
+  'idle-restart': outageStory,
   failover,
   'each-in-turn': eachInTurn,
   'clock-jump': clockJump,
