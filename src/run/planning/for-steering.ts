@@ -97,11 +97,22 @@ const gatheredFromStart = (story: Story): Story => {
 
 /** No attempt is delayed, and no holder is detained. A copy that should wait starts later instead. */
 const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
-  const steps = withTimeToStart(story.steps, usualHold).map(({ detain: _, ...step }, index): Step => {
+  const steps = withTimeToStart(withTimeToFinish(story, usualHold), usualHold).map(({ detain: _, ...step }, index): Step => {
     const hasHolder = story.steps.slice(0, index).some((before) => before.when.on === 'event');
     return { ...step, when: unsteeredTrigger(step, hasHolder) };
   });
   return withTimeForWork({ ...story, steps }, usualHold, (step) => Math.max(1, holdsAwaited(step, story)));
+};
+
+/** Work that is to end before SIGKILL must get that time even if a rival enters. A job that is finished has no next holder to wait for. */
+const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readonly Step[] => {
+  const signal = steps.find((step) => injects(step, 'terminates'));
+  const end = signal && steps.find((step) => 'heal' in step && step.heal.includes(signal.name) && waitsFor(step, 'exit'));
+  if (!end || !('inject' in signal)) return steps;
+  const exitWithin = Number(signal.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
+  return steps
+    .with(steps.indexOf(signal), { ...signal, inject: { ...signal.inject, exitWithin } })
+    .with(steps.indexOf(end), { atLatest: Math.round(usualHold + 2 * workload.ttl), ...end });
 };
 
 /** After a fault on a holder, the next holder is the one that takes over its lock. */
