@@ -44,7 +44,7 @@ export interface ApplicationTraits {
   readonly grace?: Millis;
   /** The shape of a statement that its work sends to PostgreSQL under the lock. */
   readonly workStatement?: string;
-  /** For work that is too rare for the sweep: the last requests before a hold. Each is the `count`-th of its shape. */
+  /** For a migration or a periodic job: the last requests before a hold. Each is the `count`-th of its shape. */
   readonly approach?: readonly { readonly shape: string; readonly count: number }[];
 }
 

@@ -11,7 +11,8 @@ export const whyNoSweep = ({ customLock, contract }: LockDefinition, { nodes }: 
   if (nodes) return 'it needs servers of its own, and --own-redis names yours';
   if (customLock?.traits.sharesLinks) return 'it cuts the links of one contender, and with {announce} all contenders share them';
   if (application && !application.callsWork) return 'it must be able to prolong the work. Let the work call $WORK_URL/KEY';
-  if (application?.approach?.length) return 'its work is rare, so each scenario slow-copy-N holds back one request before the lock instead';
+  if (application?.approach?.length && startsWithStory(application))
+    return 'its work is rare, so each scenario slow-copy-N holds back one request before the lock instead';
   const isRare = application ? startsWithStory(application) : (contract?.oncePer?.length ?? 0) > LONGEST_AWAITED_PERIOD;
   return isRare ? 'it needs work that comes again within seconds' : undefined;
 };

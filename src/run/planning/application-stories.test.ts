@@ -3,6 +3,7 @@ import type { Application } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { APPLICATION_STORIES } from '../application/stories/application-stories.ts';
+import { slowCopyStory } from '../application/stories/slow-copy.ts';
 import { checkStoredScenario } from './scenario-file/check-scenario.ts';
 
 const QUEUE: Application = {
@@ -53,6 +54,11 @@ it('keeps the server of a queue down for longer than its clients retry', () => {
   const outageOf = (application: Application) => storiesOf(application, 'single').find(({ name }) => name === 'idle-restart')?.story;
   expect(outageOf({ ...QUEUE, jobs: {} })?.steps.at(-1)).toMatchObject({ when: { plus: 13_000 }, heal: ['restart'] });
   expect([QUEUE, { ...QUEUE, jobs: {}, worksOnce: true as const }].map(outageOf)).toEqual([undefined, undefined]);
+});
+
+it('lets the slow copy of a frequent job go on within its period', () => {
+  const story = slowCopyStory('slow-copy-1', { ...FREQUENT, approach: [{ shape: 'SET NX', count: 1 }] });
+  expect(story?.steps.find(({ name }) => name === 'late')?.when).toMatchObject({ plus: 667 });
 });
 
 it('writes stories that a replay can read', () => {

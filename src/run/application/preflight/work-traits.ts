@@ -2,7 +2,7 @@
 
 import { releaseOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { type ApplicationTraits, startsWithStory } from '../../../model/application.ts';
+import type { ApplicationTraits } from '../../../model/application.ts';
 import { JOB } from '../../../model/delivery.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -86,6 +86,6 @@ export const workTraitsOf = (
     ...(hasJobs && { jobs: { ...(promise && { promise }), ...(deadline && { deadline }) } }),
     ...(grace && { grace }),
     ...(workStatement && { workStatement }),
-    ...((worksOnce || startsWithStory({ interval: period ?? 0 })) && { approach: approachOf(run, events, !worksOnce) }),
+    ...((worksOnce || period !== undefined) && { approach: approachOf(run, events, !worksOnce) }),
   };
 };
