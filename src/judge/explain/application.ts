@@ -1,5 +1,6 @@
 /** Explains a run of an application by its work alone. */
 
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import { duration, keyInProse, list, plural, span } from '../../model/phrases.ts';
 import { millis } from '../../model/time.ts';
@@ -43,6 +44,10 @@ export const describeApplicationPass = (values: CheckResult['values'], { facts }
   const count = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
   if (work.failures.length > 0)
     return [count, `The test made the work fail ${plural(work.failures.length, 'time')}, and the work went on.`];
+  const outage =
+    during.length === 0 &&
+    facts.faults.find(({ kind, healAt }) => effectsOf(kind).losesKeys && holds.all.some(({ enterAt }) => enterAt > healAt));
+  if (outage) return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
   const hadRival = holds.all.some(
     (other) =>
       hold &&

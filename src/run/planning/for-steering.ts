@@ -104,15 +104,18 @@ const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
   return withTimeForWork({ ...story, steps }, usualHold, (step) => Math.max(1, holdsAwaited(step, story)));
 };
 
-/** Work that is to end before SIGKILL must get that time even if a rival enters. A job that is finished has no next holder to wait for. */
+/** Work that is to end before SIGKILL must get that time even if a rival enters. Only work that is cut short has a next holder. */
 const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readonly Step[] => {
   const signal = steps.find((step) => injects(step, 'terminates'));
-  const end = signal && steps.find((step) => 'heal' in step && step.heal.includes(signal.name) && waitsFor(step, 'exit'));
-  if (!end || !('inject' in signal)) return steps;
+  if (!signal || !('inject' in signal)) return steps;
+  const atLatest = Math.round(usualHold + 2 * workload.ttl);
+  const end = steps.find((step) => 'heal' in step && step.heal.includes(signal.name) && waitsFor(step, 'exit'));
+  if (!end)
+    return [...steps, { name: 'next-holder', when: { on: 'event', type: 'enter', held: true }, atLatest, limit: 2 * atLatest, let: [] }];
   const exitWithin = Number(signal.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
   return steps
     .with(steps.indexOf(signal), { ...signal, inject: { ...signal.inject, exitWithin } })
-    .with(steps.indexOf(end), { atLatest: Math.round(usualHold + 2 * workload.ttl), ...end });
+    .with(steps.indexOf(end), { atLatest, ...end });
 };
 
 /** After a fault on a holder, the next holder is the one that takes over its lock. */

@@ -46,6 +46,8 @@ export class FaultOnWork {
   readonly #leftKeys = new Set<string>();
   /** For each hold whose key the fault may have removed: the first request of a rival after it. */
   readonly #rivals = new Map<Hold, AnsweredRival>();
+  /** Keys whose holder died after its SIGTERM. Their takeover is the test. */
+  readonly #orphanedKeys = new Set<string>();
   #isTested = false;
 
   constructor(fault: FaultSpan, { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation) {
@@ -63,11 +65,15 @@ export class FaultOnWork {
   }
 
   get met(): boolean {
-    return (this.#isOutage || this.#hitJobs.size > 0) && this.#unstarted.length === 0 && this.#idle.length === 0;
+    return (this.#isOutage || this.#hitJobs.size + this.#orphanedKeys.size > 0) && this.#unstarted.length === 0 && this.#idle.length === 0;
   }
 
   started(contender: string, at: Nanos): void {
     if (at < this.fault.healAt && this.#unstarted.includes(contender)) this.#unstarted = [];
+  }
+
+  opened({ key }: Hold): void {
+    this.#isTested ||= this.#orphanedKeys.has(key);
   }
 
   tookNewWork(hold: Hold): void {
@@ -105,6 +111,8 @@ export class FaultOnWork {
     const { injectAt, provedAt } = this.fault;
     if (hold.endAt <= injectAt || !this.#mayHaveHit(hold)) return;
     if (this.#idle.includes(processOf(hold.contender))) this.#idle = [];
+    if (hold.end === 'death' && effectsOf(this.fault.kind).terminates && this.fault.targets.includes(processOf(hold.contender)))
+      this.#orphanedKeys.add(hold.key);
     // Only an `exit` proves that a program had worked until then.
     if (hold.end !== 'exit') return;
     this.#hitJobs.add(hold.contender);
@@ -122,6 +130,8 @@ export class FaultOnWork {
     if (this.#mayLoseUnseen)
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
     if (this.#isOutage || this.#isTested || !Number.isFinite(provedAt)) return undefined;
+    if (this.#orphanedKeys.size > 0)
+      return `After "${words}" no copy took over ${list([...this.#orphanedKeys].slice(0, 3))} before the run ended. Add --delivery to wait for each job.`;
     if (this.#needsRival)
       return `After "${words}" no other copy was refused a key that was held, so nothing shows whether its holder kept it. Add a --load that asks for the same key each time, or use a longer lease.`;
     return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short? Let a job last about 10 s.`;

@@ -73,6 +73,7 @@ export class WorkCoverage implements CoverageRule {
 
   #opened(hold: Hold): void {
     this.#contractUse.opened(hold);
+    for (const fault of this.#faults) fault.opened(hold);
     // Where copies choose their keys, new work is no evidence.
     const isNew = this.#run.begin.lockPer !== 'key' && !this.#keys.has(hold.key);
     if (isNew) {
