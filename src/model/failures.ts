@@ -235,7 +235,7 @@ const atomically =
   ({ isRedis }: AdvisedServers): string =>
     `Compare the token and ${action} in one request: ${isRedis ? 'a script' : 'a conditional request'}.`;
 
-const TELL_HOLDER = 'Stop renewing, and tell the holder: a program prints `lost KEY`.';
+const TELL_HOLDER = 'Stop renewing, and abort the work. A small test program prints `lost KEY` for that.';
 
 /** A breach fails the check before its colon. Breaches rank before all other mistakes, the earliest of a run first. */
 export const BREACHES = {
@@ -340,7 +340,8 @@ export const BREACHES = {
   'continuity:abandoned-renewal': {
     duty: 'keep it',
     title: 'One failed renewal ends all renewals, and its holder is not told',
-    advice: 'Catch the error, and try again while the lease lasts. If no renewal succeeds, tell the holder: a program prints `lost KEY`.',
+    advice:
+      'Catch the error, and try again while the lease lasts. If no renewal succeeds, abort the work. A small test program prints `lost KEY` for that.',
     endsLock: true,
   },
   'continuity:shrinking-lease': {

@@ -187,6 +187,14 @@ it.each([
   expect(verdictInWords(one)).toEqual({ word: 'NOT SAFE', remark: expect.stringContaining(words) });
 });
 
+it('says that it cannot see jobs that never began, unless it has submitted them', () => {
+  const gapsWith = (submitted: number) => {
+    const checks = [{ ...check('delivery', 'pass', '', ''), values: { jobs: 9, submitted } }];
+    return scorecardOf(made([{ ...passed('deploy'), checks }])).test?.untested.join();
+  };
+  expect([gapsWith(0), gapsWith(9)]).toEqual([expect.stringContaining('{job}'), '']);
+});
+
 describe('with an invariant', () => {
   const overlap = { name: 'mutual-exclusion', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;
   const theft = { name: 'release', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;

@@ -14,7 +14,7 @@ import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { changeLine } from '../duties/proof.ts';
-import { type CallMistake, doneAt, isSurelyData, lateWrite, mistakeOfRace } from './mistakes-of-call.ts';
+import { type CallMistake, doneAt, ignoredRefusal, isSurelyData, lateWrite, mistakeOfRace } from './mistakes-of-call.ts';
 
 const REQUESTS_SHOWN = 16;
 const LONGEST_INVARIANT = 100;
@@ -23,6 +23,8 @@ type Answer = EventOf<'verify'> & { readonly line: number };
 type DataBreach = Extract<BreachName, `data:${string}`>;
 
 const TOKEN_FROM_DATA = " Count the tokens in the data's own database: a counter beside the lock can repeat after this fault.";
+const HEED_REFUSAL =
+  'The store refused a stale write. Check how many rows that write has changed, and roll the whole call back if it is none.';
 
 const findingFor = (
   name: DataBreach,
@@ -109,6 +111,7 @@ export const raceFinding = (answer: Answer, race: EventOf<'race'>, run: RunState
   )?.ended;
   const lostLock = enteredAfter !== undefined || (expiry !== undefined && (fault === 'race' || barrier !== undefined));
   const late = lateWrite(calls);
+  const refused = late && isSurelyData(late, calls) ? ignoredRefusal(calls, late) : undefined;
   const [mistake, request] = [mistakeOfRace(calls), requestInWords(held)];
 
   const conclude = (
@@ -127,9 +130,10 @@ export const raceFinding = (answer: Answer, race: EventOf<'race'>, run: RunState
     return conclude(
       'data:stale-holder',
       `${held.by} lost its lock at ${request}, ${name} made the same call, and ${held.by} went on.`,
-      late ? [[late, 'its lock has ended']] : [],
+      late ? [[late, 'its lock has ended'], ...(refused ? [[refused, 'refused, but the call goes on'] as const] : [])] : [],
       {
         ...(late && isSurelyData(late, calls) && { title: 'It writes after its lock has ended' }),
+        ...(refused && { advice: HEED_REFUSAL }),
         ...((fault === 'restart' || fault === 'failover') && { advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA }),
       },
     );

@@ -116,3 +116,10 @@ export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined =
   const unread = first.filter((one) => useOf(one) === 'unknown' && !ofLocks.includes(one));
   return [...write, ...unread].find((one) => one.line >= held.line && hasSucceeded(one));
 };
+
+/** A conditional write that worked for the rival and changed nothing for the held call, which went on to `late`. */
+export const ignoredRefusal = ({ first, rival, held }: Interleaving, late: Exchange): Exchange | undefined =>
+  first.find(
+    ({ line, reply, shape }) =>
+      line >= held.line && line < late.line && reply?.refused && dataWrites(rival).some((one) => one.shape === shape),
+  );

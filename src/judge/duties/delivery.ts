@@ -117,6 +117,18 @@ const judged = (mishap: Mishap, count: number, run: RunState): Finding[] => {
   return [{ ...plain, counts: false, why, caveat: excuse ? 'limit' : isOfKey ? 'wrong idempotency key' : caveat }];
 };
 
+/** The run stops waiting after two deadlines, even if the backlog still moves. A job that has not begun by then may be lost. */
+const undrained = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
+  const [{ drained }, { promise, deadline = 0 } = {}] = [run.work, run.begin.jobs];
+  if (!drained || !forbidsLoss(promise)) return [];
+  const job = jobs.find(
+    ({ tries, known: { at } }) => tries.length === 0 && drained.at - at >= 2 * nanos(deadline) && !dataLossIn(at, drained.at, run),
+  );
+  if (!job) return [];
+  const text = `Job ${job.key} had not begun after ${span(job.known.at, drained.at)}, and the queue had not drained. Raise --job-deadline.`;
+  return [{ check: 'delivery', text, contenders: [], lines: [job.known.line, drained.line], counts: false }];
+};
+
 export class DeliveryCheck implements Checker {
   readonly name = 'delivery';
   readonly on: Handlers = {};
@@ -132,11 +144,14 @@ export class DeliveryCheck implements Checker {
     const [late, repeats] = [jobs.flatMap((job) => overdue(job, run)), jobs.flatMap((job) => repeated(job, run))];
     const kinds = grouped([...late, ...repeats, ...sharedKeys(run)], ({ name, excuse }) => `${name} ${excuse !== undefined}`);
     const findings = [...kinds.values()].flatMap((same) => judged(same[0], same.length, run));
+    const doubts = late.length > 0 ? [] : undrained(jobs, run);
+    const unbroken = doubts.length > 0 ? 'inconclusive' : findings.length === 0 && run.begin.jobs?.promise ? 'pass' : 'info';
     const failed = jobs.filter((job) => hasOutcome(job, 'failed'));
     const effective = new Set(withEffect(run.work.pieces));
     const once = jobs.filter((job) => job.tries.filter((piece) => effective.has(piece)).length === 1 && !failed.includes(job));
     const values = {
       jobs: jobs.length,
+      submitted: run.work.submissions.length,
       once: once.length,
       repeated: repeats.length,
       overdue: late.length,
@@ -148,10 +163,10 @@ export class DeliveryCheck implements Checker {
     const value = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? `${count} ${what}` : []));
     return {
       name: this.name,
-      verdict: findings.some(({ counts }) => counts) ? 'fail' : findings.length === 0 && run.begin.jobs?.promise ? 'pass' : 'info',
+      verdict: findings.some(({ counts }) => counts) ? 'fail' : unbroken,
       measured: { what: plural(jobs.length, 'job'), value: value.join(', ') || 'none finished' },
       values,
-      findings,
+      findings: [...findings, ...doubts],
     } as const;
   }
 }

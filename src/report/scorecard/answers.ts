@@ -187,15 +187,16 @@ interface Command {
 }
 
 /** Where a built-in scenario asks the question, since none does on the servers of these runs. */
-const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): string => {
+const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): Pick<Answer, 'effect' | 'parts'> => {
   const used = TOPOLOGY_KINDS.filter((kind) => runs.some(({ result }) => result.topology === kind));
   const askedOn = (kind: string) => builtInQuestionsOn([kind]).find(({ question, mild }) => question === id && !mild);
   const other = TOPOLOGY_KINDS.find((kind) => askedOn(kind) && used.some((one) => isSameKindOfServer(kind, one)));
   // With `--on etcd` the selected scenarios may all have run on one etcd, so the option alone may not be what is missing.
-  if (other && used.some((one) => one === `${other}-single`)) return `needs the scenario ${askedOn(other)?.scenario} with --on ${other}`;
-  if (other) return `needs --on ${other}`;
-  if (id === 'clock-jump') return "no server's clock jumped";
-  return `no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`;
+  if (other && used.some((one) => one === `${other}-single`))
+    return { effect: `needs --on ${other}`, parts: [`needs the scenario ${askedOn(other)?.scenario} with --on ${other}`] };
+  if (other) return saying(`needs --on ${other}`);
+  if (id === 'clock-jump') return saying("no server's clock jumped");
+  return saying(`no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`);
 };
 
 const skipInWords = ({ scenario, lock, reason, hint }: SkippedRun): string =>
@@ -252,8 +253,7 @@ export const answersOf = ({
       const luck = unproved.length === 1 && unproved[0] && luckOf(unproved[0].result);
       if (unproved.length > 0)
         return { effect: luck || 'a run proved nothing', parts: [...namesOf(unproved), luck ? ` passed, but ${luck}` : ' proved nothing'] };
-      if (unselected === undefined)
-        return skip ? { effect: skipInShort(skip), parts: [skipInWords(skip)] } : saying(otherServersFor(id, runs));
+      if (unselected === undefined) return skip ? { effect: skipInShort(skip), parts: [skipInWords(skip)] } : otherServersFor(id, runs);
       return isIncomplete
         ? { effect: 'the test ended early', parts: [{ name: unselected }, ' was not run'] }
         : { effect: 'this command left it out', parts: [{ name: unselected }, ' was not selected'] };

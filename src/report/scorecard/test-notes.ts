@@ -36,6 +36,12 @@ export const remediesOf = (runs: readonly ScoredRun[], { data }: TestFacts): str
 export const withoutInvariants = (rows: readonly Answer[]): Answer[] =>
   rows.filter(({ outcome, isOfData, runs }) => outcome === 'survives' && !isOfData && !runs.every(({ result }) => keptInvariants(result)));
 
+/** The test knows such a job only if it has submitted it. */
+const missesUnbegunJobs = (runs: readonly RunResult[]): boolean => {
+  const counts = runs.flatMap(({ checks }) => checks.filter(({ name }) => name === 'delivery'));
+  return counts.some(({ values }) => Number(values['jobs']) > 1) && counts.every(({ values }) => values['submitted'] === 0);
+};
+
 const SITUATIONS_NAMED = 2;
 
 /** Empty if the questions say it all. */
@@ -49,6 +55,7 @@ export const untestedInWords = (
     unverified.length > 0 &&
       `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of these situations` : `when ${unverified.join(' or ')}`}`,
     !data && hasUncheckedData(runs) && 'your data (add --verify-sql or --verify)',
+    missesUnbegunJobs(runs) && 'jobs that are lost before they begin (submit them with {job} in --load)',
     data?.requests === 0 && 'two calls at once (add --load)',
     data?.claimKeptFor !== undefined &&
       `a retry of a dead worker's call after more than ${duration(data.claimKeptFor)} (state its timeout with --ttl)`,

@@ -56,7 +56,7 @@ export const verifyRun = async (options: DataBedOptions): Promise<void> => {
     testbed: { contenders },
   } = bed;
   const isDriven = bed.options.load !== undefined;
-  if (isDriven) await Promise.all(contenders.alive.map((copy) => contenders.gate(copy, 'acquire', 'closed')));
+  if (isDriven) await Promise.all(bed.run.begin.contenders.map((copy) => contenders.gate(copy, 'acquire', 'closed')));
   let answers = await invariants.settled();
   const isAtRest = async (): Promise<boolean> => {
     const from = bed.now;

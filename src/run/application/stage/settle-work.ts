@@ -23,6 +23,9 @@ interface SettleOptions {
 
 /** A job that the servers may have lost breaks no promise, so it is not awaited until its deadline. */
 const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState): boolean => {
+  // Failed work breaks no promise either, but the answer says whether it was tried again.
+  const [first, retry] = job.tries;
+  if (first?.outcome === 'failed' && !retry) return now - (first.ended?.at ?? 0) <= BACKOFF;
   const wait = hasOutcome(job, 'done') ? undefined : waitOf(job, now, run);
   if (!wait) return false;
   const limit = dataLossIn(job.known.at, now, run) ? Math.max(BACKOFF, nanos(patience)) : nanos(run.begin.jobs?.deadline ?? 0);
@@ -45,7 +48,8 @@ export const settleWork = async ({ history: { watch, clock, writer }, contenders
   // No promise allows all work to stop, as it does behind the stuck lock of a migration.
   const hasWorked = run.work.pieces.some(({ outcome }) => outcome === 'done');
   if (!jobs || ((isTrial || jobs.promise) && !forbidsLoss(jobs.promise) && hasWorked)) return;
-  if (run.work.submissions.length > 0) await Promise.all(contenders.alive.map((copy) => contenders.gate(copy, 'acquire', 'closed')));
+  // A copy that is being restarted must stop its load too.
+  if (run.work.submissions.length > 0) await Promise.all(run.begin.contenders.map((copy) => contenders.gate(copy, 'acquire', 'closed')));
   // Jobs that break off from now on would keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));
   const end = clock.now() + 2 * nanos(jobs.deadline);
