@@ -117,7 +117,7 @@ const judged = (mishap: Mishap, count: number, run: RunState): Finding[] => {
   return [{ ...plain, counts: false, why, caveat: excuse ? 'limit' : isOfKey ? 'wrong idempotency key' : caveat }];
 };
 
-/** The run stops waiting after two deadlines, even if the backlog still moves. A job that has not begun by then may be lost. */
+/** The run waits for at least two deadlines, and may stop while the backlog still moves. A job that has not begun by then may be lost. */
 const undrained = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
   const [{ drained }, { promise, deadline = 0 } = {}] = [run.work, run.begin.jobs];
   if (!drained || !forbidsLoss(promise)) return [];

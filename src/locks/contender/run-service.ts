@@ -18,6 +18,8 @@ const WORK_LOAD_PAUSE: Millis = USUAL_WORK / 2;
 
 /** Between two jobs, so that one worker keeps up with the jobs of all copies. */
 const JOB_PAUSE: Millis = 4 * USUAL_WORK;
+/** A story begins with a backlog, so that its fault meets a worker that has fetched more jobs than it has begun. */
+const FIRST_JOBS = 3;
 /** Before a command that has ended is started again. */
 const RERUN_PAUSE: Millis = 200;
 /** A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other runs. */
@@ -39,15 +41,27 @@ interface ServiceContext {
   readonly stop: AbortSignal;
 }
 
-const sendLoad = async (service: ServiceProcess, rest: Millis, { gates, started, stop, submitted }: ServiceContext): Promise<never> => {
+interface LoadPace {
+  readonly rest: Millis;
+  /** The first round makes this many calls at once. */
+  readonly burst: number;
+}
+
+const sendLoad = async (
+  service: ServiceProcess,
+  { rest, burst }: LoadPace,
+  { gates, started, stop, submitted }: ServiceContext,
+): Promise<never> => {
   await started;
   await service.listening(stop);
-  for (let reported: string | undefined; ; await pause(rest, stop)) {
+  let reported: string | undefined;
+  for (let calls = burst; ; calls = 1) {
     await gates.pass('acquire');
     stop.throwIfAborted();
-    const outcome = await service.load((job) => stop.aborted || submitted(job));
+    const [outcome] = await Promise.all(Array.from({ length: calls }, () => service.load((job) => stop.aborted || submitted(job))));
     if (outcome !== undefined && outcome !== reported) process.stdout.write(`${outcome}\n`);
     reported = outcome;
+    await pause(rest, stop);
   }
 };
 
@@ -67,7 +81,11 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
       context.ready();
     }
     const least = submitsJobs ? JOB_PAUSE : traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
-    return sendLoad(service, Math.max(least, assignment.workload.retry[0]), { ...context, stop });
+    return sendLoad(
+      service,
+      { rest: Math.max(least, assignment.workload.retry[0]), burst: submitsJobs && traits ? FIRST_JOBS : 1 },
+      { ...context, stop },
+    );
   };
   const stopped = new Promise((resolve) => (stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true })));
   try {

@@ -52,7 +52,7 @@ export const settleWork = async ({ history: { watch, clock, writer }, contenders
   if (run.work.submissions.length > 0) await Promise.all(run.begin.contenders.map((copy) => contenders.gate(copy, 'acquire', 'closed')));
   // Jobs that break off from now on would keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));
-  const end = clock.now() + 2 * nanos(jobs.deadline);
+  const end = clock.now() + nanos(jobs.deadline + Math.max(jobs.deadline, WORK_LIMIT));
   while (clock.now() < end && jobsOf(run).some((job) => keys.has(job.key) && isAwaited(job, clock.now(), patience, run)))
     await pause(LOOK_INTERVAL, signal);
   writer.append({ type: 'milestone', step: 'jobs', what: 'drained', detail: 'no more jobs are awaited' }, clock.now());
