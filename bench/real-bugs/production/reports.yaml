@@ -98,7 +98,7 @@
   worker: { sources: [saq_app.py, work_address.py], package: saq, with: { redis: "4.6.0", aiohttp: "3.9.5" } }
 - name: knex-migration-twice
   report: https://github.com/knex/knex/issues/4495
-  symptom: { names: [delivery:repeated], scenario: slow-copy-4 }
+  symptom: { names: [delivery:repeated] }
   options: [--on, postgresql-single, --setup, "{worker} setup", --delivery, at-most-once]
   buggy: ["0.21.12"]
   control: ["0.21.12", transaction]
