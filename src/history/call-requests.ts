@@ -38,6 +38,8 @@ export const useOf = ({ topic, shape, commits }: Exchange): RequestUse => {
 export const isWork = (exchange: Exchange): boolean =>
   !['chatter', 'control'].includes(useOf(exchange)) && exchange.reply?.errorKind !== 'unknown-script';
 
+export const isSqlWork = ({ shape }: Exchange): boolean => STATEMENT.test(shape);
+
 /** The table, function or key that it names. */
 export const subjectOf = ({ shape, keys }: Exchange): string | undefined => keys?.[0] ?? STATEMENT.exec(shape)?.[2];
 

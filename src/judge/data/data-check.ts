@@ -1,8 +1,9 @@
 /** The check `data`: the user's invariants hold after calls in turn, after each trial, and after a scenario. */
 
-import { hasSucceeded, useOf } from '../../history/call-requests.ts';
+import { hasSucceeded, isSqlWork, subjectOf, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import type { Body, EventOf } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, CompleteCheckResult, Finding } from '../../model/verdict.ts';
@@ -19,13 +20,28 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
   counts: false,
 });
 
+/**
+ * The writes that show work on the data. In SQL the topic `lock` only means that the tap could not rule the lock out. A table may hold the lock if
+ * a watch saw it there, or if it refused a write before the fault. Such tables count only if the copies write nowhere else.
+ */
+const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[] => {
+  const attempts = requests.filter((one) => ['write', 'unknown'].includes(useOf(one)) && (one.topic !== 'lock' || isSqlWork(one)));
+  const lockTables = new Set(
+    attempts
+      .filter((one) => one.topic === 'lock' && (one.changes.length > 0 || (one.reply && one.reply.at < faultAt && !hasSucceeded(one))))
+      .map(subjectOf),
+  );
+  const writes = attempts.filter(hasSucceeded);
+  const elsewhere = writes.filter((one) => !lockTables.has(subjectOf(one)));
+  return elsewhere.length > 0 ? elsewhere : writes;
+};
+
 /** The copies of a scenario wrote nothing from its first fault on, though they had before. Sound data then says nothing of that fault. */
 const hadRunDry = ({ begin, faults, traffic }: RunState): boolean => {
   const [fault] = faults.all;
   if (!fault || begin.data?.trials) return false;
-  const writes = begin.contenders
-    .flatMap((copy) => traffic.sentBy(copy, 0, NEVER))
-    .filter((one) => one.topic !== 'lock' && hasSucceeded(one) && ['write', 'unknown'].includes(useOf(one)));
+  const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, 0, NEVER));
+  const writes = writesOfWork(requests, fault.injectAt);
   return writes.length > 0 && writes.every(({ at }) => at < fault.injectAt);
 };
 
