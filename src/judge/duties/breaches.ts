@@ -36,7 +36,7 @@ const recordedDuties = (run: RunState): Duty[] => {
     enterOnlyOnGrant(run),
     touchOnlyYourOwn(run),
     heedRefusal(run, losses),
-    keepIt(run, losses),
+    keepIt(run, losses.watched),
     kept ? [kept] : letGo(run, stalls),
     wakeUp(run, stalls),
   ];

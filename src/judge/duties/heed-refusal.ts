@@ -2,7 +2,6 @@
 
 import type { Entry } from '../../history/entries.ts';
 import { renewalsOf, storesOf } from '../../history/entries.ts';
-import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { type Exchange, shapesOf } from '../../history/traffic.ts';
@@ -14,7 +13,7 @@ import { list, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ASSUMED_LEASE, REACTION_TIME, ROUND_TRIP, timeToStepDown } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
-import type { WatchedLoss } from './losses.ts';
+import type { Losses, WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
 /** `loss`: the line of the proof that shows the key gone. */
@@ -119,16 +118,12 @@ const ignoredRefusal = (loss: WatchedLoss, isRenewal: IsRenewal, run: RunState):
   };
 };
 
-export function* heedRefusal(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
+export function* heedRefusal(run: RunState, { watched, unreported }: Losses): Generator<Accusation | undefined> {
   const isRenewal = renewalTest(run);
-  for (const loss of losses) {
+  for (const loss of watched) {
     if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
     yield silentRetake(loss.turn, changeLine(loss.change), run) ?? ignoredRefusal(loss, isRenewal, run);
   }
-  // A server that restarts without a key reports no change.
-  for (const hold of run.holds.all) {
-    const [turn, loss] = [run.turns.of(hold), lossOf(hold, run)];
-    if (loss?.how !== 'missing' || loss.promoted || turn.wasRefusedExtension) continue;
-    yield silentRetake(turn, { at: loss.at, line: loss.line, actor: list(loss.without), text: `${turn.key} is gone` }, run);
-  }
+  for (const { turn, at, line, without } of unreported)
+    if (!turn.wasRefusedExtension) yield silentRetake(turn, { at, line, actor: list(without), text: `${turn.key} is gone` }, run);
 }

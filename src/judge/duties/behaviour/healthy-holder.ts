@@ -11,7 +11,7 @@ import { type Accusation, askLine, changeLine, endLine, enterLine, exchangeLine 
 import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
 
 const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
-  const losses = run.lock.renews && holds.length > 0 ? lossesIn(run) : [];
+  const losses = run.lock.renews && holds.length > 0 ? lossesIn(run).watched : [];
   const [first, second] = holds.flatMap((turn) => {
     const change = losses.find((loss) => loss.turn === turn)?.change;
     const at = change?.at ?? (turn.exited?.how === 'lost' ? turn.exited.at : undefined);
