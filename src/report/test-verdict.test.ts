@@ -122,6 +122,22 @@ describe('the printed answer', () => {
     expect(text).not.toMatch(/other scenarios|\| safe|Safe|NOT SAFE/);
   });
 
+  it('names a find by its situation in Markdown, and by its step in JUnit', () => {
+    const reported = made([{ ...BUG, asked: { question: 'slow-request' } }]);
+    expect(renderMarkdown(reported)).toContain('| a run where a request is slow or lost |');
+    expect([renderMarkdown, renderJunit].map((render) => render(reported).includes('sweep/'))).toEqual([false, true]);
+  });
+
+  it("takes a job's note from the row that it labels, and names that row", () => {
+    const checksWith = (caveat: string, text: string) => [
+      check('delivery', 'info', '', '', [{ check: 'delivery', text, why: 'no promise', caveat, counts: false, contenders: [], lines: [] }]),
+    ];
+    const paused = { ...LIMIT, checks: checksWith('limit', 'Job 1 was lost.') };
+    const killed = { ...passed('kill-holder'), checks: checksWith('job repeated', 'Job 8e2dbc08-4c50-4748-b5b3-1eef8c66434e ran twice.') };
+    expect(printed(made([paused, killed]))).toMatch(/dies +job repeated.*When the holder dies: Job 8e2dbc08… ran twice/s);
+    expect(printed(made([paused]))).toContain('When the holder is paused: Job 1 was lost.');
+  });
+
   it('calls a limit a limit in every row', () => {
     expect(printed(made(CORRECT), true) + renderMarkdown(made(CORRECT))).not.toContain('NOT SAFE');
   });

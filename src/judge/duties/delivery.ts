@@ -113,7 +113,7 @@ const judged = (mishap: Mishap, count: number, run: RunState): Finding[] => {
   if (isForbiddenBy(promise) && !excuse) return [finding];
   if (promise && !isForbiddenBy(promise) && !isOfKey && withEffect(run.work.pieces).length > 0) return [];
   const { breach: _, class: __, ...plain } = finding;
-  const why = excuse ? `the servers may have lost data in "${excuse.words}"` : `only --delivery ${fitting} or exactly-once forbids it`;
+  const why = excuse ? 'the servers may have lost data in a restart or failover' : `only --delivery ${fitting} or exactly-once forbids it`;
   return [{ ...plain, counts: false, why, caveat: excuse ? 'limit' : isOfKey ? 'wrong idempotency key' : caveat }];
 };
 

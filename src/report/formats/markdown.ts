@@ -3,12 +3,12 @@
 import { duration, plural } from '../../model/phrases.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
-import { narrativeOf, shortTitleOf } from '../outcome/run-in-words.ts';
+import { narrativeOf, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import type { Answer } from '../scorecard/answers.ts';
-import { type ScorecardEntry, type SharedMistake, scenariosOf } from '../scorecard/entries.ts';
+import type { ScorecardEntry, SharedMistake } from '../scorecard/entries.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
@@ -53,6 +53,11 @@ const code = (text: string): string => {
   return `<code>${shown.replace(/[^\w ]/gu, (character) => `&#${character.codePointAt(0)};`)}</code>`;
 };
 
+const nameOf = ({ result }: ScoredRun): string => {
+  const name = runNameOf(result);
+  return name === result.scenario ? code(name) : name;
+};
+
 /** A code block. Its fence is longer than any fence in the text. */
 const block = (lines: readonly string[]): string => {
   const text = lines.map(escapeText).join('\n').slice(0, LONGEST_STORY);
@@ -75,7 +80,7 @@ const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
     const which = result.trial === undefined ? '' : ` (${result.trial})`;
     const verdict = `${run.label}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
     const what = result.scenario === '' ? ['logs', ''] : [code(result.scenario), `${code(result.lock)}${which}`];
-    const cells = isOwn ? [`${code(result.scenario)}${which}`, verdict] : [...what, verdict, code(expectedInWords(result))];
+    const cells = isOwn ? [`${nameOf(run)}${which}`, verdict] : [...what, verdict, code(expectedInWords(result))];
     return [signOf(run), ...cells, duration(durationOf(result))];
   };
   return table(isOwn ? ['scenario', 'verdict', 'time'] : ['scenario', 'lock', 'verdict', 'expected', 'time'], runs.map(rowOf));
@@ -102,7 +107,7 @@ const prose = (text: string): string =>
 
 const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => [
   `#### ${prose(title)}`,
-  ...(breach ? [`In ${scenariosOf(shownBy).slice(0, STORIES).map(code).join(', ')}:`, block(proofInWords(breach))] : []),
+  ...(breach ? [`In ${[...new Set(shownBy.map(nameOf))].slice(0, STORIES).join(', ')}:`, block(proofInWords(breach))] : []),
   ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),
 ];
 

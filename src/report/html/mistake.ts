@@ -3,6 +3,7 @@
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
+import { runNameOf } from '../outcome/run-in-words.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';
@@ -14,7 +15,7 @@ interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
 
 /** `elsewhere`: runs that show it too, and stand under another bug. */
 export const mistakeOf = ({ kind, title, breach, advice }: ShownMistake, elsewhere: readonly ScoredRun[] = []): string => {
-  const links = elsewhere.map(({ index, result }) => `<a href="#run-${index}">${html(result.scenario)}</a>`);
+  const links = elsewhere.map(({ index, result }) => `<a href="#run-${index}">${html(runNameOf(result))}</a>`);
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
     breach ? sequenceDiagram(breach) : '',

@@ -1,6 +1,8 @@
 /** The parts of the page that are about all runs: the headline with the counts, the questions, the rates of trials, and the skipped scenarios. */
+
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { runNameOf } from '../outcome/run-in-words.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
@@ -73,7 +75,7 @@ export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunR
 
 const partOf = (part: AnswerPart): string => {
   if (typeof part === 'string') return prose(part);
-  return part.run ? `<a href="#run-${part.run.index}">${html(part.name)}</a>` : html(part.name);
+  return part.run ? `<a href="#run-${part.run.index}">${html(runNameOf(part.run.result))}</a>` : html(part.name);
 };
 
 const foldedEvidence = (effect: string, parts: readonly AnswerPart[]): string =>

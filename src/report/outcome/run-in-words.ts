@@ -2,7 +2,8 @@
 
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
-import type { TestFacts } from '../../model/test-facts.ts';
+import { QUESTIONS } from '../../model/question.ts';
+import { DATA_PREFIX, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { shellWords } from '../text/shell-words.ts';
@@ -11,8 +12,16 @@ import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.
 export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
   scenario === '' ? 'logs' : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
 
+/** `test` names a find after its step, such as `data/pause-at-3-update-stock`. A reader gets its situation, as in the table of answers. */
+export const runNameOf = ({ scenario, asked }: Pick<RunResult, 'scenario' | 'asked'>): string => {
+  if (!scenario.startsWith(SWEEP_PREFIX) && !scenario.startsWith(DATA_PREFIX)) return scenario;
+  if (asked) return `a run where ${QUESTIONS[asked.question]}`;
+  return scenario.startsWith(DATA_PREFIX) ? 'a run with two calls at once' : "a run that probes the lock's requests";
+};
+
 /** For display, where `titleOf` names a test. */
-export const shortTitleOf = (run: Parameters<typeof titleOf>[0]): string => titleOf({ ...run, lock: shortLockName(run.lock) });
+export const shortTitleOf = (run: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>): string =>
+  titleOf({ ...run, scenario: runNameOf(run), lock: shortLockName(run.lock) });
 
 const ONLY_KEY =
   'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it call $WORK_URL/KEY, or name its log messages with --enter and --exit.';

@@ -6,7 +6,7 @@ import { QUESTION_IDS } from '../../model/question.ts';
 import { hasEndedEarly, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isCustomLock, serversInWords } from '../outcome/limits.ts';
-import { witnessInWords } from '../outcome/run-in-words.ts';
+import { runNameOf, witnessInWords } from '../outcome/run-in-words.ts';
 import type { VerdictWord } from '../outcome/verdict-in-words.ts';
 import type { Runs, SkippedRun } from '../report.ts';
 import { shortLockName } from '../text/lock-name.ts';
@@ -136,5 +136,7 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
 };
 
 /** `failover`, or `failover on redlock` where the scorecard has several locks. */
-export const nameOn = (card: Scorecard, { scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
-  scenario === '' ? 'logs' : `${scenario}${lock === card.lock?.name ? '' : ` on ${lock}`}${trial === undefined ? '' : `, trial ${trial}`}`;
+export const nameOn = (card: Scorecard, { lock, trial, ...run }: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>): string =>
+  run.scenario === ''
+    ? 'logs'
+    : `${runNameOf(run)}${lock === card.lock?.name ? '' : ` on ${lock}`}${trial === undefined ? '' : `, trial ${trial}`}`;

@@ -13,8 +13,22 @@ import type { ScoredRun } from './scored-run.ts';
 
 const HARMLESS = 'To make a second run harmless, use an idempotency key, or a fencing token that your database checks.';
 
+/** Its first part is enough to find the job in the history. */
+const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
+
+/** One caveat, with its situation: one that calls for action, else one that labels its row, else a limit. A repeat beside an overlap is no news. */
+const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string => {
+  const notes = runs.flatMap((run) => caveatsOf([run]).map((finding) => ({ finding, row: rows.find((row) => row.runs.includes(run)) })));
+  const note =
+    notes.find(({ finding: { caveat } }) => caveat !== 'limit' && caveat !== 'job repeated') ??
+    notes.find(({ finding, row }) => row?.hasOnlyCaveats && row.label === finding.caveat) ??
+    notes.find(({ finding }) => finding.caveat === 'limit');
+  if (!note) return '';
+  return `${note.row ? `When ${note.row.question}: ` : ''}${caveatInWords(note.finding).replaceAll(UUID, '$1…')}.`;
+};
+
 /** One paragraph each. */
-export const remediesOf = (runs: readonly ScoredRun[], { data }: TestFacts): string[] => {
+export const remediesOf = (runs: readonly ScoredRun[], rows: readonly Answer[], { data }: TestFacts): string[] => {
   const tolerated = runs.filter(({ status, isIgnored }) => status === 'passed' && !isIgnored);
   const precautions = new Set(
     tolerated.flatMap(({ failureClass, result: { precaution } }) =>
@@ -24,9 +38,8 @@ export const remediesOf = (runs: readonly ScoredRun[], { data }: TestFacts): str
   const hasLimit = tolerated.some(({ failureClass }) => failureClass === 'limit');
   // With an invariant, only its failure calls for a remedy.
   const runsTwice = !data && risksOf(tolerated).includes('run twice');
-  const caveat = caveatsOf(runs).find(({ caveat }) => caveat !== 'job repeated');
   return [
-    caveat ? `${caveatInWords(caveat)}.` : '',
+    jobNoteOf(runs, rows),
     [hasLimit && LIMIT_IN_WORDS, runsTwice && HARMLESS].filter(Boolean).join(' '),
     precautions.size > 0 ? `Optional precautions: ${[...precautions].join('; ')}.` : '',
   ].filter(Boolean);

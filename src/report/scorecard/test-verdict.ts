@@ -9,6 +9,7 @@ import { RISKS } from '../../model/failures.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import { ALL_SCENARIOS, DATA_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import { addedToReplay } from '../outcome/run-in-words.ts';
 import { shellWords } from '../text/shell-words.ts';
 import type { Answer } from './answers.ts';
 import { dataTrialsLeft, isDataBug, isJobBug } from './data-answers.ts';
@@ -112,11 +113,10 @@ const pinOf = ({ facts: { required, occasional }, answers, isPart }: TestResults
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
-  const folder = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result.folder;
-  const options = facts.data?.replayOptions ?? [];
-  return folder === undefined
-    ? {}
-    : { replay: shellWords(['npx', 'redlock-chaos', 'run', '--replay', `.redlock-chaos/${basename(folder)}`, ...options]) };
+  const find = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result;
+  if (!find) return {};
+  const command = shellWords(['npx', 'redlock-chaos', 'run', '--replay', `.redlock-chaos/${basename(find.folder)}`]);
+  return { replay: command + addedToReplay(find, facts) };
 };
 
 /** The data survives only in the rows that say so. */
@@ -190,7 +190,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     exitCode,
     headline: headlineOf(results, exitCode),
     objections,
-    remedies: remediesOf(runs, facts),
+    remedies: remediesOf(runs, results.answers, facts),
     untested: untestedInWords(
       runs.map(({ result }) => result),
       results.answers,
