@@ -111,7 +111,7 @@ export const clockError = (text: string): Nanos => {
   const time = timeIn(text, 'ms', 's', 'm');
   if (time === undefined)
     throw new UsageError(`--clock-error ${text}: not a length of time`, {
-      hint: 'Such as 10ms or 2s; 0ms where all times are of one machine.',
+      hint: 'Such as 10ms or 2s; 0ms where all times come from one machine.',
     });
   return nanos(time);
 };

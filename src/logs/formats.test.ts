@@ -411,7 +411,7 @@ describe('what the user says', () => {
 
   it.each([
     [{ enter: 'BEGIN', exit: 'job' }, /^service\.log:1 fits both --enter BEGIN and --exit job/],
-    [{ enter: '(', exit: ')' }, /no regular expression/],
+    [{ enter: '(', exit: ')' }, /not a valid regular expression/],
   ])('is refused where it cannot be right: %j', async (asked, words) => {
     await expect(verdictOnLines(odd, asked)).rejects.toThrow(words);
   });

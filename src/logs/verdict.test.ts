@@ -102,7 +102,7 @@ describe('lines that are missing', () => {
       /^a entered k \(line 1\), and no line says that it had left when b came \(line 2\)/,
     ],
     ['one leaves that never entered', 'a+ a- b- b+ b-', /^b left k \(line 3\), and no line says when it had entered/],
-    ['a line comes late', 'a+0 a-5 b+6 a+1 b-9', /^Line 4 is 4\.0 s older than line 2, and both are of a/],
+    ['a line comes late', 'a+0 a-5 b+6 a+1 b-9', /^Line 4 is 4\.0 s older than line 2, and both come from a/],
   ])('leave it open: %s', async (_, text, words) => {
     const { exitCode, doubts } = await judged(log(text));
     expect({ exitCode, doubts }).toEqual({ exitCode: 3, doubts: [expect.stringMatching(words)] });

@@ -29,9 +29,10 @@ export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal =
 };
 
 /**
- * The result of `work`, or an InfrastructureError naming `what` after `limit`. The work itself is not stopped.
+ * The result of `work`, or an InfrastructureError naming `what` after `limit`. The work itself is not stopped. In place of a name, `what`
+ * may make that error.
  */
-export const within = <T>(limit: Millis, what: string, work: Promise<T>, signal?: AbortSignal): Promise<T> =>
+export const within = <T>(limit: Millis, what: string | ((limit: Millis) => Error), work: Promise<T>, signal?: AbortSignal): Promise<T> =>
   new Promise((resolve, reject) => {
     const cleanUp = (): void => {
       clearTimeout(timer);
@@ -42,7 +43,8 @@ export const within = <T>(limit: Millis, what: string, work: Promise<T>, signal?
       reject(error);
     };
     const stop = (): void => fail(signal?.reason);
-    const expire = (): void => fail(new InfrastructureError(`${what}: no answer within ${limit} ms`));
+    const expire = (): void =>
+      fail(typeof what === 'string' ? new InfrastructureError(`${what}: no answer within ${limit} ms`) : what(limit));
     // If this process was stopped for a while, the answer may have arrived unread. `setImmediate` lets it be read first.
     const timer = setTimeout(() => setImmediate(expire), limit);
     work.then((result) => {

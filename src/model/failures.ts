@@ -235,7 +235,7 @@ const atomically =
   ({ isRedis }: AdvisedServers): string =>
     `Compare the token and ${action} in one request: ${isRedis ? 'a script' : 'a conditional request'}.`;
 
-const TELL_HOLDER = 'Stop renewing, and abort the work. A small test program prints `lost KEY` for that.';
+const TELL_HOLDER = 'Stop renewing, and abort the work. If your program reports to the test on stdout, print `lost KEY`.';
 
 /** A breach fails the check before its colon. Breaches rank before all other mistakes, the earliest of a run first. */
 export const BREACHES = {
@@ -341,7 +341,7 @@ export const BREACHES = {
     duty: 'keep it',
     title: 'One failed renewal ends all renewals, and its holder is not told',
     advice:
-      'Catch the error, and try again while the lease lasts. If no renewal succeeds, abort the work. A small test program prints `lost KEY` for that.',
+      'Catch the error, and try again while the lease lasts. If no renewal succeeds, abort the work. If your program reports to the test on stdout, print `lost KEY`.',
     endsLock: true,
   },
   'continuity:shrinking-lease': {

@@ -33,7 +33,9 @@ const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<n
   if (bed.flags.json) process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
   else if (finds.length === 0)
     process.stdout.write(
-      find.isCutShort ? ' Ended before the run was repeated.\n' : ` ${frequencyInWords(find)} That is too seldom to shrink it.\n`,
+      find.isCutShort
+        ? ' Ended before the run was repeated.\n'
+        : ` ${frequencyInWords(find)} That is too rare to reduce it to fewer steps.\n`,
     );
   return find.isRepeatable ? exitCodeOf(find) : EXIT.inconclusive;
 };

@@ -64,8 +64,8 @@ describe('a find', () => {
   });
 
   it.each<[Partial<WrittenFind>, string]>([
-    [{ count: 3, runs: 4, isShrunk: false }, '3 of 4 runs. That is too seldom to shrink it.'],
-    [{ count: 4, runs: 4, isShrunk: false, isCutShort: true }, '4 of 4 runs. There was no time to finish shrinking it.'],
+    [{ count: 3, runs: 4, isShrunk: false }, '3 of 4 runs. That is too rare to reduce it to fewer steps.'],
+    [{ count: 4, runs: 4, isShrunk: false, isCutShort: true }, '4 of 4 runs. The time ran out while reducing it to fewer steps.'],
     [{ blanks: ['URL', 'TOKEN'] }, 'Replace … with what you gave to --env for URL and TOKEN.'],
   ])('with %j says: %s', (more, words) => {
     expect(findInWords(findOf('stolen-key', more), TERMINAL)).toContain(words);
@@ -90,8 +90,8 @@ describe('a hunt', () => {
   it.each([
     [0, /^ Nothing found in 5 runs with seed a\..*cannot prove/s, summaryOf({})],
     [0, /^ Nothing found.*1 failure .* could not be repeated/s, summaryOf({ unconfirmed: 1 })],
-    [0, /^ Nothing found with seed a\. The sweep tried all 111 single faults at all 9 requests\.\n/, sweptOf(111)],
-    [0, /^ Unfinished, and no find so far with seed a\. The sweep tried 8 of 111 .* 103 faults\s+are\s+left/s, sweptOf(8)],
+    [0, /^ Nothing found with seed a\. The hunt tried all 111 single faults at all 9 requests\.\n/, sweptOf(111)],
+    [0, /^ Unfinished, and nothing found so far with seed a\. The hunt tried 8 of 111 .* 103\s+faults\s+are\s+left/s, sweptOf(8)],
     [1, /^ 2 finds in 5 runs/, summaryOf({ undecided: [4] }, ['standstill', 'stolen-key'])],
     [2, /^ 1 find in 5 runs/, summaryOf({}, ['standstill'])],
     [3, /^ No answer.*5 runs proved nothing\. The last reason: Nobody asked\./s, summaryOf({ judged: 0, doubt: 'Nobody asked.' })],
@@ -117,14 +117,14 @@ it('shows the time left and the finds so far', () => {
 
 it.each([
   [65, 0, 'all 65 single faults at all 4 requests'],
-  [65, 32, 'all 65 single faults at all 4 requests, and all 32 pairs of faults, long waits and faults of servers'],
-  [0, 32, 'all 32 pairs of faults, long waits and faults of servers'],
+  [65, 32, 'all 65 single faults at all 4 requests, and all 32 pairs of faults, long waits and server faults'],
+  [0, 32, 'all 32 pairs of faults, long waits and server faults'],
 ])('names only the stages of a sweep that were planned: %i and %i trials', (single, further, words) => {
   const all = (trials: number) => ({ trials, tried: trials });
-  expect(sweepInWords({ requests: 4, single: all(single), further: all(further) })).toBe(`The sweep tried ${words}.`);
+  expect(sweepInWords({ requests: 4, single: all(single), further: all(further) })).toBe(`The hunt tried ${words}.`);
 });
 
 it('does not claim all requests if the sweep has left some out', () => {
   const sweep = { requests: 8, leftOut: 3, single: { trials: 90, tried: 90 }, further: { trials: 0, tried: 0 } };
-  expect(sweepInWords(sweep)).toBe('The sweep tried all 90 single faults at 8 of 11 requests.');
+  expect(sweepInWords(sweep)).toBe('The hunt tried all 90 single faults at 8 of 11 requests.');
 });

@@ -24,7 +24,7 @@ const nearestInWords = ({ apart, servers }: NearestCall): string =>
 /** `known`: how many combinations a hunt can draw here. */
 export const progressInWords = ({ runs, tried, nearest }: HuntTally, known: number): string => {
   const call = nearestInWords(nearest);
-  return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, nearest call: ${call}`}`;
+  return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, closest call: ${call}`}`;
 };
 
 export const STAGE_IN_WORDS: Readonly<Record<SweepStage, string>> = { single: 'trying single faults', further: 'trying further faults' };
@@ -67,7 +67,7 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   return [
     ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
     ...(breach ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')] : []),
-    `   ${frequencyInWords(find)}${isShrunk ? '' : isCutShort ? ' There was no time to finish shrinking it.' : ' That is too seldom to shrink it.'}`,
+    `   ${frequencyInWords(find)}${isShrunk ? '' : isCutShort ? ' The time ran out while reducing it to fewer steps.' : ' That is too rare to reduce it to fewer steps.'}`,
     ...(idOf(cause) === 'standstill'
       ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`]
       : []),
@@ -96,7 +96,7 @@ interface Share {
 const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
   single.trials - single.tried + further.trials - further.tried;
 
-/** `The sweep tried all 132 single faults at all 11 requests.` */
+/** `The hunt tried all 132 single faults at all 11 requests.` */
 export const sweepInWords = ({
   requests,
   leftOut = 0,
@@ -108,16 +108,16 @@ export const sweepInWords = ({
   const where = `${leftOut > 0 ? `${requests} of ` : all}${plural(requests + leftOut, 'request')}`;
   const stages = [
     single.trials > 0 && `${share(single)} single faults at ${where}`,
-    further.trials > 0 && `${share(further)} pairs of faults, long waits and faults of servers`,
+    further.trials > 0 && `${share(further)} pairs of faults, long waits and server faults`,
   ];
   const left = faultsLeftIn({ single, further });
   const rest = left > 0 ? ` ${plural(left, 'fault is', 'faults are')} left.` : '';
-  return `The sweep tried ${stages.filter(Boolean).join(', and ') || 'no fault'}.${rest}`;
+  return `The hunt tried ${stages.filter(Boolean).join(', and ') || 'no fault'}.${rest}`;
 };
 
 /** The answer of a hunt without a find. Faults that the sweep has not tried may still show a bug. */
 export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): string =>
-  sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and no find so far' : 'Nothing found';
+  sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and nothing found so far' : 'Nothing found';
 
 /** Trials and drawn runs that proved something. */
 const provedIn = ({ judged, sweep }: HuntTally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
@@ -133,20 +133,20 @@ export const summaryInWords = ({ failure, seed, tally, known, finds }: HuntSumma
     sweep
       ? `${outcome} with seed ${seed}. ${sweepInWords(sweep)}`
       : `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They ${combinations}.`,
-    sweep && runs > 0 && `${plural(runs, 'drawn run')} ${combinations}.`,
+    sweep && runs > 0 && `${plural(runs, 'random run')} ${combinations}.`,
     isSweepOpen && judged === runs && doubt !== undefined && `The last trial without an answer: ${doubt}`,
-    finds.length === 0 && nearestInWords(nearest) && `Nearest call in a safe run: ${nearestInWords(nearest)}.`,
+    finds.length === 0 && nearestInWords(nearest) && `Closest call in a safe run: ${nearestInWords(nearest)}.`,
     shared > 0 &&
-      `In ${plural(shared, 'run')} the lock failed as the built-in lock of its kind does, such as with a holder that is stopped past its lease. --any-failure shows such a run.`,
+      `In ${plural(shared, 'run')} the lock failed where a correct lock of its kind fails too, as when a holder is paused past its lease. --any-failure shows such a run.`,
     unconfirmed > 0 && `${plural(unconfirmed, 'failure')} that a busy machine can cause could not be repeated.`,
     undecided.length > 0 &&
       `There was no time to repeat ${plural(undecided.length, 'failure')} that the lock or a busy machine may have caused. --resume begins there.`,
     judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
     failure !== undefined && `Failed: ${failure}`,
-    runs === 0 && !sweep && doubt === undefined && 'It ended before its first run did.',
+    runs === 0 && !sweep && doubt === undefined && 'The hunt ended before its first run finished.',
     finds.length === 0 &&
       hasAnswer &&
-      'A hunt cannot prove that a lock is safe, and leaves missing precautions and lost disks to `run`. To go on, add --resume.',
+      'A hunt cannot prove that a lock is safe. It does not look for missing precautions, or erase disks: `run` does. To go on, add --resume.',
   ];
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
 };

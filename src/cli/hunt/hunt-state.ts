@@ -31,7 +31,7 @@ const contentOf = (file: string): unknown => {
 
 /** @throws UsageError if there is none for this lock, or it has another seed than the requested one */
 export const readHunt = (lock: string, topology: string, seed: string | undefined): StoredHunt => {
-  if (!existsSync(FILE)) throw new UsageError('--resume: no hunt has ended here', { hint: ANEW });
+  if (!existsSync(FILE)) throw new UsageError('--resume: this folder has no hunt to resume', { hint: ANEW });
   const { data: stored } = schema.safeParse(contentOf(FILE));
   if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: ANEW });
   if (stored.lock !== lock || stored.topology !== topology)

@@ -48,7 +48,7 @@ it('takes its lock from the configuration, and resumes with its seed and figures
 
 it.each([
   [['hunt'], /^redlock-chaos: hunt: which lock\?/],
-  [['hunt', '--lock', 'single', '--resume', ...LOCAL], /^redlock-chaos: --resume: no hunt has ended here/],
+  [['hunt', '--lock', 'single', '--resume', ...LOCAL], /^redlock-chaos: --resume: this folder has no hunt to resume/],
   [['hunt', '--lock', 'single', '--ignore', 'nothing'], /--ignore nothing.*stolen-key/],
   [['shrink', 'nowhere'], /nowhere: not the folder of a run/],
 ])('refuses %j in one line', async (words, message) => {

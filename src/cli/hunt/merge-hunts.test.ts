@@ -22,7 +22,7 @@ const merged = (...parts: readonly object[]) =>
 it('adds up what the parts have tried', () => {
   const { text, exitCode } = merged(part(2), part(1));
   expect(text.replaceAll(/\s+/g, ' ')).toMatch(
-    /^ Unfinished, and no find so far in 2 parts\. The sweep tried all 40 single faults at all 4 requests, and 10 of 20 pairs .* 10 faults are left\./,
+    /^ Unfinished, and nothing found so far in 2 parts\. The hunt tried all 40 single faults at all 4 requests, and 10 of 20 pairs .* 10 faults are left\./,
   );
   expect(exitCode).toBe(0);
 });

@@ -71,9 +71,9 @@ export const mergeHunts = (documents: ReadonlyMap<string, unknown>, options: Ter
   const summary = [
     `${outcome} in ${plural(parts.length, 'part')}.`,
     missing.length > 0 ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.` : sweepInWords(sweep),
-    `The parts drew ${plural(
+    `The parts made ${plural(
       sum(({ runs }) => runs),
-      'further run',
+      'random run',
     )}.`,
   ];
   const lines = [...finds].flatMap(([name, [{ sentence, file, command, part }]]) => [

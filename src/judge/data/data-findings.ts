@@ -13,7 +13,7 @@ import { list, plural, span } from '../../model/phrases.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
-import { changeLine } from '../duties/proof.ts';
+import { changeLine, replyInWords } from '../duties/proof.ts';
 import { type CallMistake, doneAt, ignoredRefusal, isSurelyData, lateWrite, mistakeOfRace } from './mistakes-of-call.ts';
 
 const REQUESTS_SHOWN = 16;
@@ -66,7 +66,7 @@ const requestLines = (requests: readonly Exchange[], remarks: ReadonlyMap<Exchan
     .slice(0, REQUESTS_SHOWN)
     .map(([request, ...repeats]) => {
       const { line, by, node, reply } = request;
-      const outcome = [reply?.text ?? 'no reply', repeats.length > 0 && `${repeats.length + 1} times`, remarks.get(request)];
+      const outcome = [replyInWords(reply), repeats.length > 0 && `${repeats.length + 1} times`, remarks.get(request)];
       return { at: doneAt(request), line, actor: by, node, text: requestInWords(request), outcome: outcome.filter(Boolean).join(', ') };
     });
   const last = shown.toSorted((one, other) => one.at - other.at).at(-1);

@@ -29,7 +29,7 @@ export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change
     actor: by,
     node,
     text,
-    outcome: [reply?.text ?? 'no reply', arrival ?? delivery, remark].filter((part) => part !== undefined).join(', '),
+    outcome: [replyInWords(reply), arrival ?? delivery, remark].filter((part) => part !== undefined).join(', '),
     ...(change && { arrivedAt: change.at }),
     ...(reply && { answeredAt: reply.at }),
   };
@@ -37,6 +37,11 @@ export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change
 
 /** The first word of the error that a request got. */
 export const errorInWords = ({ reply }: Exchange): string | undefined => reply?.text.split(' ')[0];
+
+/** The tap records only the type of a reply that may hold the user's data. */
+const WITHHELD = /^a (?:number|string|list)$/;
+
+export const replyInWords = (reply: Exchange['reply']): string => reply?.text.replace(WITHHELD, 'answered') ?? 'no reply';
 
 const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
   created: 'is created',

@@ -10,7 +10,7 @@ const forRow = (table: string, end = 'expires'): Advice => {
   const renew = `UPDATE ${table} SET ${end} = now() + $3 WHERE name = $1 AND owner = $2`;
   const take = `UPDATE ${table} SET owner = $2, ${end} = now() + $3 WHERE name = $1 AND ${end} < now()`;
   const owner = 'The owner must be unique to each holder, which a host name is not.';
-  const stop = 'If it changes no row, the lock is lost: stop the work. A small test program prints `lost KEY` for that.';
+  const stop = 'If it changes no row, the lock is lost: stop the work. If your program reports to the test on stdout, print `lost KEY`.';
   return {
     acquire: `Check and take the row in one statement, and enter only if it changed a row: ${take}. An upsert needs that condition after DO UPDATE.`,
     'grant:no-grant': `Enter only if a statement has changed this lock's row, and is committed. An error is a refusal. The condition must name the lock: ${take}.`,
@@ -35,7 +35,7 @@ const forSession = ({ form }: LockName): Advice => {
     'continuity:early-release':
       "Keep the lock's connection and transaction for the lock alone until the work is over. Send the work's own COMMIT on another connection.",
     'continuity:silent-retake':
-      'The lock ends with its connection. Stop the work then, instead of taking the lock again on a new one. A small test program prints `lost KEY` for that.',
+      'The lock ends with its connection. Stop the work then, instead of taking the lock again on a new one. If your program reports to the test on stdout, print `lost KEY`.',
     'residue:abandoned-entry': `After an error or a timeout, close the connection, or send ${release} before it returns to the pool. A statement that you gave up may still get the lock.`,
     ...(!isAdvisory && {
       'residue:kept-by-connection':

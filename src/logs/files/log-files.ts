@@ -87,7 +87,7 @@ async function* unpacked(name: string, bytes: AsyncIterable<Uint8Array>): AsyncG
       head = Buffer.concat([head, value]);
     }
     const program = PACKED[head.toString('hex', 0, MARK)];
-    if (program !== undefined) throw new UsageError(`${name} is packed`, { hint: `Unpack it first, with ${program}.` });
+    if (program !== undefined) throw new UsageError(`${name} is compressed`, { hint: `Unpack it first, with ${program}.` });
     const isGzip = GZIP.every((byte, at) => head[at] === byte);
     // An error of the file reaches the reader by way of the last stream.
     yield* isGzip ? pipeline(Readable.from(all()), createGunzip({ chunkSize: CHUNK }), () => {}) : all();

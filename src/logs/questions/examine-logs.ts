@@ -66,7 +66,7 @@ const OWN_RUNS: Suggestion = {
   answer: { who: '' },
 };
 
-const OWN_LOGS: Suggestion = { conditions: ['each log is of another worker'], answer: { who: ADDED.file } };
+const OWN_LOGS: Suggestion = { conditions: ['each log comes from a different worker'], answer: { who: ADDED.file } };
 
 /** `answer`: it keeps these names apart. */
 const oneOrSeveral = (names: readonly string[], answer: SuggestedOptions): Suggestion[] => {
@@ -97,7 +97,7 @@ const settings = (judged: JudgedLogs, options: JudgeLogsOptions): Suggestion[] =
   if (isUnshared && field !== undefined) return oneOrSeveral(keys.first, field === ADDED.asked.key ? {} : { key: field });
   const isClose = finder.doubts.some(({ kind, holds }) => kind === 'close' && !mayBeHandover(holds));
   const isFine = logs.every(({ reading }) => reading.precision < judged.chronology.clockError);
-  return isClose && isFine ? [{ conditions: ['all times are of one machine'], answer: { clockError: '0ms' } }] : [];
+  return isClose && isFine ? [{ conditions: ['all times come from one machine'], answer: { clockError: '0ms' } }] : [];
 };
 
 const combined = (first: Suggestion, next: readonly Suggestion[]): Suggestion[] =>
@@ -257,10 +257,10 @@ const asOneLock = async (files: readonly LogFile[], options: JudgeLogsOptions, j
   const asOne =
     options.key && !judged.finder.wasShared && !judged.repeats?.tightest ? await trial(files, options, ONE_LOCK.answer) : undefined;
   if (asOne?.repeats?.count)
-    return { openQuestion: 'By this --key, no job began more than once, so the period was never tested.', suggestions: [ONE_LOCK] };
+    return { openQuestion: 'With this --key, no job began more than once, so the period was never tested.', suggestions: [ONE_LOCK] };
   if (!asOne?.finder.overlapCount) return { suggestions: [] };
   const openQuestion =
-    'By this --key, no two workers had the same lock. So the logs show no violation, and do not show that the lock keeps workers apart.';
+    'With this --key, no two workers had the same lock. So the logs show no violation, and do not show that the lock keeps workers apart.';
   return { ...(options.enter === undefined && !options.oncePer && { openQuestion }), suggestions: [ONE_LOCK] };
 };
 
@@ -278,7 +278,7 @@ const secondLook = async (files: readonly LogFile[], options: JudgeLogsOptions, 
   const [overlap] = [...(grouped?.finder.overlaps ?? []), ...(grouped?.finder.doubts ?? [])];
   if (group !== undefined && overlap)
     return {
-      openQuestion: `No job ran twice at once, but different jobs of ${overlap.holds[0]?.key} seem to have met. The log does not say whether they may.`,
+      openQuestion: `No job ran twice at once, but different jobs of ${overlap.holds[0]?.key} seem to have overlapped. The log does not say whether they may.`,
       suggestions: [
         { conditions: [`only one job of a ${group} may run at a time`], answer: { key: group } },
         { conditions: ['they may'], answer: { key: ADDED.key } },

@@ -30,7 +30,7 @@ it('proposes no period together with a --key that hides the repeat', async () =>
 
 it('does not pass a period by a --key that is new for each run', async () => {
   const logs = [1, 2].map((n) => [at(n, `host=h${n} run=r${n} msg="mail started"`)]);
-  expect(await answerOn(logs, { ...per('1d'), enter: 'started', key: 'run' })).toMatch(/^3: By this --key, no job began more than once/);
+  expect(await answerOn(logs, { ...per('1d'), enter: 'started', key: 'run' })).toMatch(/^3: With this --key, no job began more than once/);
 });
 
 it('does not pass two close starts on either side of a boundary', async () => {

@@ -175,7 +175,7 @@ const patternOf = (option: string, typed: string): RegExp => {
   try {
     return isTemplate(typed) ? templatePattern(typed) : new RegExp(withAnySpaces(typed.replace(/^\/(.+)\/i?$/, '$1')), 'i');
   } catch (cause) {
-    throw new UsageError(`--${option} ${typed}: no regular expression`, {
+    throw new UsageError(`--${option} ${typed}: not a valid regular expression`, {
       hint: 'Write it as in JavaScript, or put a backslash before a bracket.',
       cause,
     });

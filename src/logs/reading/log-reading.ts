@@ -246,7 +246,7 @@ const LIBRARIES: readonly (readonly [name: string, fields: readonly string[]])[]
 
 const formatNameOf = ({ format, layout, records, firstLine }: SampledLog): string => {
   if (format === 'monitor') return 'MONITOR of Redis';
-  if (format === 'jepsen') return 'a history of Jepsen';
+  if (format === 'jepsen') return 'a Jepsen history';
   if (format === 'operations') return 'operations of Porcupine';
   const [record] = records;
   const has = (name: string): boolean =>

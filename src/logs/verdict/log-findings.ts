@@ -98,7 +98,7 @@ export class LogWords {
   #disorder(disorder: Disorder): string {
     if (disorder.why === 'untimed-line') {
       const [untimed, timed] = disorder.lines;
-      return `${this.where(untimed)} has no time, and ${this.where(timed)} has one. Give each line its time; or none, if all workers append to one file.`;
+      return `${this.where(untimed)} has no time, and ${this.where(timed)} has one. Give every line a time, or none if all workers append to one file.`;
     }
     if (disorder.why === 'backwards') {
       const [older, newer] = disorder.lines;
@@ -109,7 +109,7 @@ export class LogWords {
     if (disorder.why === 'pasted')
       return `These lines seem to be several logs, one after the other, and have no times that can be read. ${WRITE_DATES}`;
     if (disorder.why === 'unresolved-zones')
-      return `Times in ${list(disorder.zones)} cannot be compared with the others: their offset is not certain. If they are all of one place, name it, such as --zone America/Chicago. Otherwise write full dates with offsets, such as 2026-12-24 03:14:07 -06:00.`;
+      return `Times in ${list(disorder.zones)} cannot be compared with the others: their offset is not certain. If they all come from one time zone, name it, such as --zone America/Chicago. Otherwise write full dates with offsets, such as 2026-12-24 03:14:07 -06:00.`;
     if (disorder.why === 'unread-dates')
       return `Dates such as ${list(disorder.dates.slice(0, 2))} cannot be read, and the time of day alone does not put the lines in order. ${WRITE_DATES}`;
     return `The times of ${list(disorder.logs)} cannot be compared: ${whyIncomparable(disorder.epochs)}`;
@@ -162,7 +162,7 @@ export class LogWords {
       case 'close':
         return clockError > (second?.enter ? this.#judged.chronology.precisionOf(second.enter) : 0)
           ? `${both}, but for less than clocks may differ (${duration(millis(clockError))}): too close to call. If yours differ by less, say so: --clock-error 10ms. A line that is written only after the release looks the same.`
-          : `${both}, but their times are too coarse to tell. Write finer ones; or none, if all workers append to one file.`;
+          : `${both}, but their times are too coarse to tell. Log more precise times, or none if all workers append to one file.`;
       case 'coarse':
         return `${who} left${key} (${exit}) and ${second?.who} entered it (${next}) at the same time, and their times are too coarse to tell which came first.`;
       case 'no-exit':
@@ -176,7 +176,7 @@ export class LogWords {
       case 'unseen':
         return `${who} seems to have had${key || ' the lock'} (${exit}) while ${second?.who} had it (${next}), and no line says when it had entered. If that line proves a hold, name it with --holds.`;
       case 'no-enter':
-        return `${who} left${key} (${exit}), and no line says when it had entered. Either that line is missing, or workers also log this message without the lock, as at their start. In that case, name it under exit-if-held in a source of your own.`;
+        return `${who} left${key} (${exit}), and no line says when it had entered. Either that line is missing, or workers also log this message without the lock, as at their start. In that case, list it as exit-if-held under sources in redlock-chaos.yaml.`;
     }
   }
 }

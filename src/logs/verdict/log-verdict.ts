@@ -172,7 +172,7 @@ const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): bo
 const uncertainDays = ({ logs, span }: JudgedLogs): string[] => {
   const length = span ? span[1].at - span[0].at : 0;
   if (length >= DAY && logs.some(({ reading }) => reading.epoch === 'daytime'))
-    return [`These times have no dates and pass midnight, so it is unknown which lines are of the same day. ${WRITE_DATES}`];
+    return [`These times have no dates and pass midnight, so it is unknown which lines belong to the same day. ${WRITE_DATES}`];
   if (length >= HALF_YEAR && logs.some(({ reading }) => reading.epoch === 'yearless'))
     return [`These dates have no year, and may pass New Year. ${WRITE_DATES}`];
   const ambiguous = logs.find(({ hasAmbiguousDates }) => hasAmbiguousDates);
@@ -196,7 +196,7 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
   const lateLines = logs.flatMap(({ late }, log) => {
     if (!late) return [];
     const [line, before] = [late.line, late.predecessor].map((number) => words.where({ log, line: number, at: 0 }));
-    const text = `${line?.replace(/^line/, 'Line')} is ${duration(millis(late.by))} older than ${before}${late.who === '' ? '' : `, and both are of ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
+    const text = `${line?.replace(/^line/, 'Line')} is ${duration(millis(late.by))} older than ${before}${late.who === '' ? '' : `, and both come from ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
     return find(text, [lateLine(log, late)]);
   });
   if (lateLines.length > 0) return lateLines;
@@ -204,7 +204,7 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
   if (twice)
     return [
       find(
-        `Summer time ended on ${judged.calendar.day(twice)}, and one hour came twice. These times name no zone, so nobody knows which of the two they mean. Judge what was before and what came after it.`,
+        `Summer time ended on ${judged.calendar.day(twice)}, and one hour came twice. These times name no zone, so they may mean either. Check the lines before and after that hour separately.`,
         [],
       ),
     ];

@@ -32,15 +32,15 @@ const SAY_KEY = 'If the locks have other names than the report says, say where t
 const withoutRival = (judged: JudgedLogs): string | undefined => {
   const { finder, workers, keys, logs, haveRivals } = judged;
   if (workers.count === 1)
-    return `${workers.first[0]} is the only worker in these logs, and cannot have met another. Add the logs of the others; or say which field names the worker: --who hostname`;
+    return `${workers.first[0]} is the only worker in these logs, so no overlap can show. Add the logs of the others; or say which field names the worker: --who hostname`;
   if (hasOnlyThreads(judged))
     return `${list(workers.first.slice(0, 3))} may be threads of one process. Add the logs of the other processes; or say which field names the worker, with --who.`;
   if (haveRivals === false) return `Each lock has the lines of only one worker. Add the logs of the others that wanted it. ${SAY_KEY}`;
   if (finder.wasShared) return undefined;
-  if (keys.first.join() === workers.first.join()) return `The locks have the names of the workers, so no two can have met. ${SAY_KEY}`;
+  if (keys.first.join() === workers.first.join()) return `The locks have the names of the workers, so no overlap can show. ${SAY_KEY}`;
   return logs.some(({ reading }) => hasCertainNames(reading))
     ? undefined
-    : `No two workers have had the same lock, so no two can have met. ${SAY_KEY}`;
+    : `No two workers have had the same lock, so no overlap can show. ${SAY_KEY}`;
 };
 
 /** A worker that stood by begins no job, so its log is the only sign of it. */

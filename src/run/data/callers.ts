@@ -48,7 +48,7 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
         const port = Number(shellOf(copy).fill(LISTEN));
         if (await bed.started(copy, () => (port ? listens(port) : isIdle(copy)), SERVICE_START_LIMIT)) return;
         throw new InfrastructureError(
-          `${copy} did not ${port ? `listen on ${LISTEN}` : 'finish its start'} within ${duration(SERVICE_START_LIMIT)}`,
+          `${copy} did not ${port ? `listen on ${LISTEN}` : 'finish starting'} within ${duration(SERVICE_START_LIMIT)}`,
         );
       },
       call: async (copy, signal) => readExit(await shellOf(copy).run(load.replaceAll(JOB, newJobNumber()), signal)).output,
@@ -73,7 +73,7 @@ export const loopCaller = async (bed: DataBed, first: CallRequest, limit = SERVI
   return {
     async ready(copy) {
       if (!(await bed.started(copy, () => restsAt(copy) !== undefined, limit)))
-        throw new TooLateError(`${copy} did not begin its next round within ${duration(limit)}`);
+        throw new TooLateError(`${copy} did not begin the next round of its loop within ${duration(limit)}`);
     },
     async call(copy, signal) {
       await (await setStop(copy))?.lift();

@@ -113,7 +113,7 @@ export class DataBed implements AsyncDisposable {
     if (!keepsEnding()) return isInTime;
     const tail = new OutputTail();
     for (const line of readFileSync(join(this.#logs, serviceOutputOf(copy)), 'utf8').split('\n')) tail.add(line);
-    throw new CrashError(`${copy} ended ${FAILED_STARTS} times at its start; ${tail.summary ?? 'it printed nothing'}`, tail.lines);
+    throw new CrashError(`${copy} ended ${FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`, tail.lines);
   }
 
   setTrap(copy: string, { node, shape, count, followedBy, notOn }: CallRequest, scope: TrapSpec['scope'] = 'connection'): Promise<Trap> {

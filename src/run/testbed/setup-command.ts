@@ -6,7 +6,7 @@ import { within } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import { setupFailure } from '../../servers/kinds/other/setup.ts';
+import { setupFailure, setupTimeout } from '../../servers/kinds/other/setup.ts';
 import type { Setup } from '../../servers/runtime/runtime.ts';
 import type { UsersProgram } from './copy-resources.ts';
 import type { SetupDump } from './setup-dump.ts';
@@ -30,7 +30,7 @@ interface SetupContext {
 
 const runCommand = async (script: string, shell: Shell, { log, signal }: SetupContext): Promise<void> => {
   const stop = new AbortController();
-  const { end, output } = await within(LIMIT, 'the end of --setup', shell.run(script, stop.signal), signal).finally(() => stop.abort());
+  const { end, output } = await within(LIMIT, setupTimeout, shell.run(script, stop.signal), signal).finally(() => stop.abort());
   appendFileSync(log, output);
   if (end !== 0) throw setupFailure(end, output);
 };

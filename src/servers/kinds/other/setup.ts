@@ -1,7 +1,8 @@
 /** Runs the command of `--setup` on empty servers. The runtime starts it like a server, so that it has a log and never outlives the run. */
 
 import { abortedAfter, pause, until } from '../../../model/deadline.ts';
-import { InfrastructureError } from '../../../model/errors.ts';
+import { InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import { duration } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { NodePlan } from '../../runtime/plan.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
@@ -32,13 +33,20 @@ export const setupFailure = (end: string | number | undefined, output: string): 
   });
 };
 
+export const setupTimeout = (limit: Millis): InfrastructureError =>
+  new InfrastructureError(`--setup did not finish within ${duration(limit)}`, {
+    hint: 'It must prepare the servers and exit, without waiting for input. If its migrations take longer, let it load a dump.',
+  });
+
 /** Repeats a command that fails, since the servers may not be ready for it. @throws InfrastructureError with its last line */
 export const runSetup = async (runtime: Runtime, setup: NodePlan, signal: AbortSignal): Promise<void> => {
   const late = abortedAfter(READINESS_LIMIT);
   const hasEnded = async (): Promise<true | undefined> => (await runtime.state(setup.name)) === 'exited' || undefined;
   for (;;) {
     await runtime.startNodes([setup], signal);
-    await until(ATTEMPT_LIMIT, 'the end of --setup', hasEnded, signal);
+    await until(ATTEMPT_LIMIT, 'the end of --setup', hasEnded, signal).catch((error) => {
+      throw error instanceof TooLateError ? setupTimeout(ATTEMPT_LIMIT) : error;
+    });
     // A syntax error ends the shell before it writes the file.
     const code = (await runtime.readFile(setup.name, SETUP_STATUS))?.toString().trim();
     if (code === '0') return;
