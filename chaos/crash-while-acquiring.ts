@@ -24,8 +24,8 @@ const story: Story = {
   expect: holds('the key has its TTL from the start'),
 };
 
-/** A transaction needs several replies before its row is there, so they are only delayed. */
-const onPostgresql: Story = {
+/** A lock on PostgreSQL or ZooKeeper may need several replies before its row or node is there, so they are only delayed. */
+const withLateReplies: Story = {
   ...story,
   steps: story.steps.map((step) =>
     step.name === 'hold' ? { ...step, inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 150 } } : step,
@@ -44,11 +44,10 @@ export default defineScenario({
   stories: {
     single: story,
     independent: story,
-    'postgresql-single': onPostgresql,
-    // After a third of its session timeout without an answer, the client would change the connection, and send nothing more.
+    'postgresql-single': withLateReplies,
     'zookeeper-single': {
-      ...story,
-      workload: { ...story.workload, ttl: 6_000 },
+      ...withLateReplies,
+      workload: { ...story.workload, ttl: 3_000 },
       expect: holds('a node is deleted when the session that created it ends'),
     },
   },
