@@ -1,7 +1,9 @@
 /** The TCP connections of processes, from /proc or, if there is none (macOS), from `lsof`. */
+
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
+import { clockFrom, type Millis, nanos } from '../../model/time.ts';
 import { membersOf } from './group-members.ts';
 
 const LISTENING = '0A';
@@ -46,10 +48,17 @@ const CONNECTION = /^ *\d+: \S+ (\S+) 01(?: +\S+){5} +(\d+)/gm;
 const peers = { tcp: new Map<string, string>(), tcp6: new Map<string, string>() };
 const peerOf = (socket: string): string | undefined => peers.tcp.get(socket) ?? peers.tcp6.get(socket);
 
-/** The kernel takes 5 to 15 ms for each table. A socket keeps its peer, so a table is read again only for an unknown socket. */
+/** A socket without a peer is mostly a listener or no TCP socket, but it may yet connect. */
+const PEERLESS_FOR: Millis = 2_000;
+const { now } = clockFrom('0');
+let peerless = { sockets: new Set<string>(), until: 0 };
+
+/** The kernel takes 5 to 50 ms for each table. A socket keeps its peer, so a table is read again only for an unknown socket. */
 const findPeers = (sockets: readonly string[]): void => {
+  if (now() < peerless.until && sockets.every((socket) => peerOf(socket) ?? peerless.sockets.has(socket))) return;
   for (const table of TABLES)
     if (!sockets.every(peerOf)) peers[table] = new Map(linesOf(table, CONNECTION).map(([, remote = '', inode = '']) => [inode, remote]));
+  peerless = { sockets: new Set(sockets.filter((socket) => !peerOf(socket))), until: now() + nanos(PEERLESS_FOR) };
 };
 
 /** The outgoing connections of all processes, including connections closed in the last minute (TIME_WAIT). Empty without /proc. */
