@@ -41,7 +41,7 @@ import { watchHarness } from './watch-harness.ts';
 const STOP_LIMIT: Millis = 5_000;
 const ANSWER_LIMIT: Millis = 5_000;
 
-export interface ConductorOptions extends Pick<StoryContext, 'goesOn'> {
+export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   readonly plan: RunPlan;
   readonly compose: ComposeFile;
   readonly deployment: Deployment;
@@ -168,7 +168,7 @@ export class Conductor implements Disposable {
       signal,
       progress: progress.doing,
       observationsWritten,
-      goesOn: this.#options.goesOn,
+      isWanted: this.#options.isWanted,
       onBypass: (error: BypassError) => this.#failure.abort(error),
     };
     // A bypass ends the command, whatever else went wrong in the story.

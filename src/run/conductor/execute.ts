@@ -50,8 +50,8 @@ export interface ExecuteOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Shared with the other runs of the command. Default: nothing is shared. */
   readonly pool?: TestbedPool;
-  /** Asked before each step, with the file of the history. If it says no, the story goes to its recovery. */
-  readonly goesOn?: ((step: string, history: string) => Promise<boolean>) | undefined;
+  /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
+  readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
   /** Its permission to start. Default: it waits for one. */
   readonly slot?: Disposable;
 }
@@ -61,7 +61,7 @@ export interface ExecuteOptions {
  * @throws where the run could not begin, and BypassError. Other errors are reported in the result, with their exit code.
  */
 export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<RunResult> => {
-  const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool, goesOn } = options;
+  const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool, isWanted } = options;
   const { compose = readComposeFile(composePath()), onKept = (servers) => progress.say(keptInWords(servers)) } = options;
   const { deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) } } = options;
   using slot = options.slot ?? (await pool?.testbedStarts.take());
@@ -72,7 +72,9 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const clock = clockFrom(origin);
   const folder = createRunFolder(base, clock, [plan.scenario.name, inFileName(plan.lock.name), seed]);
   const infra = infraOf(deployment);
-  writeRecipe(folder, plan, { seed, infra, version: packageVersion(), compose });
+  const recipe = { seed, infra, version: packageVersion(), compose };
+  writeRecipe(folder, plan, recipe);
+  const wanted = new Set<string>();
   const project = newProject();
   const keyPrefix = keyPrefixOf(deployment, project);
   using conductor = new Conductor({
@@ -88,7 +90,12 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     progress,
     environment,
     pool,
-    goesOn: goesOn && ((step) => goesOn(step, folder.history)),
+    isWanted:
+      isWanted &&
+      (async (step) => {
+        if (await isWanted(step, folder.history)) wanted.add(step);
+        return wanted.has(step);
+      }),
     onStarted: () => slot?.[Symbol.dispose](),
   });
 
@@ -126,6 +133,8 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const isRemoved = removalErrors.length === 0;
   const removal = phase('removal', isRemoved, keepsServers ? 'kept' : isRemoved ? 'nothing left' : 'something is left', removing, clock);
 
+  // A replay must make the same steps.
+  if (wanted.size > 0) writeRecipe(folder, withOnly(wanted, plan), recipe);
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
   const { phases, versions, images } = conductor.details;
   // The scenario's own story: adapting it to a lock may remove what shows its question.
@@ -150,6 +159,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   if (bypass) throw bypass;
   return result;
 };
+
+const withOnly = (steps: ReadonlySet<string>, { story, ...plan }: RunPlan): RunPlan => ({
+  ...plan,
+  story: { ...story, steps: story.steps.filter(({ name }) => steps.has(name)) },
+});
 
 /** Any other error may come from a socket, a file or a server. So may a TypeError with a cause, which `fetch` throws. */
 const isProgrammingError = (error: unknown): boolean =>

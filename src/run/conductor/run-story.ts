@@ -40,8 +40,8 @@ export interface StoryContext {
   readonly progress: RunProgress['doing'];
   /** Resolves when all pending observations of the servers have been written to the history. */
   readonly observationsWritten: () => Promise<void>;
-  /** Asked before each step. If it says no, the rest is left out. */
-  readonly goesOn?: ((step: string) => Promise<boolean>) | undefined;
+  /** Asked before each step. If it says no, that step is skipped. */
+  readonly isWanted?: ((step: string) => Promise<boolean>) | undefined;
   /** Must end the run. */
   readonly onBypass: (error: BypassError) => void;
 }

@@ -29,7 +29,7 @@ const planOwnStory: typeof planStory = (...args) => {
   }
 };
 
-export interface StoryRun extends Pick<ExecuteOptions, 'goesOn'> {
+export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
   readonly story: Story;
   readonly seed: string;
   /** The name of the scenario. */
@@ -79,13 +79,13 @@ export class StoryRunner implements Disposable {
     onStep,
     mayBePartial,
     isUrgent,
-    goesOn,
+    isWanted,
   }: StoryRun): Promise<RunResult | undefined> {
     using slot = await this.#options.pool?.testbedStarts.take(isUrgent);
     if (signal.aborted) return undefined;
     const result = await execute(planOwnStory(story, { lock, topology }, seed, name), {
       ...this.#options,
-      goesOn,
+      isWanted,
       ...(slot && { slot }),
       progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },
       seed,

@@ -60,8 +60,8 @@ export interface NemesisOptions {
   readonly signal: AbortSignal;
   /** Shows what the nemesis is waiting for. */
   readonly progress: (text: string) => void;
-  /** Asked before each step. If it says no, the rest is left out. */
-  readonly goesOn?: ((step: string) => Promise<boolean>) | undefined;
+  /** Asked before each step. If it says no, that step is skipped. */
+  readonly isWanted?: ((step: string) => Promise<boolean>) | undefined;
   /** Reports that this step waits for its trigger. */
   readonly onWait: (step: Step) => void;
   /** Resolves when all pending observations of the servers have been written to the history. */
@@ -132,9 +132,9 @@ export class Nemesis {
     let gated = false;
     let succeeded = true;
     const { steps } = this.#options.story;
-    const { goesOn } = this.#options;
+    const { isWanted } = this.#options;
     for (const [index, step] of steps.entries()) {
-      if (goesOn && !(await goesOn(step.name))) break;
+      if (isWanted && !(await isWanted(step.name))) continue;
       if (gated) await this.#acquireGates.open();
       gated = step.when.on === 'gate'; // waiting for that trigger closes the acquire gates
       succeeded = await this.#step(step, steps[index + 1], start);

@@ -25,7 +25,8 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { Slots } from '../../testbed/slots.ts';
 import { Repeats } from '../repeats.ts';
-import type { StoryRunner } from '../story-runner.ts';
+import type { StoryRun, StoryRunner } from '../story-runner.ts';
+import type { Batch } from '../sweep/batch.ts';
 import type { PlannedTrial } from '../sweep/plan-trials.ts';
 import { runBatches } from '../sweep/run-batches.ts';
 import { isInShard, type SweepOptions } from '../sweep/sweep.ts';
@@ -215,15 +216,13 @@ export class DataSweep {
   async #tryAll(cases: readonly DataCase[]): Promise<void> {
     const { admit, signal, onInternalError, calls, doing } = this.#options;
     const timeOf = ({ trial }: PlannedTrial): Millis => (trial.data?.patience ?? 0) + 2 * calls.gap + RIVAL_DELAY / 3;
-    const queue = new TrialQueue(cases, { timeOf, startTime: this.#startTime });
-    const run = async (batch: readonly PlannedTrial[]): Promise<'done'> => {
-      const needed = (batch as readonly DataCase[]).filter((one) => one.trial.data.fault === 'race' || !this.#isSettled(one));
-      const onStep = (step: string): void => {
-        queue.begin(step);
-        doing(queue.unbegun > 0 ? plural(queue.unbegun, 'more trial') : 'waiting for its last trials');
-      };
-      const made = needed.length > 0 && (await this.#run(needed, onStep));
-      if (made) await this.#conclude(needed, made, queue);
+    const queue = new TrialQueue<DataCase>(cases, { timeOf, startTime: this.#startTime });
+    const onStep = (): void => doing(queue.size > 0 ? plural(queue.size, 'more trial') : 'waiting for its last trials');
+    const run = async (batch: Batch<DataCase>): Promise<'done'> => {
+      const made = await this.#run(batch.planned, { onStep, isWanted: async (step) => batch.claim(step) });
+      batch.close();
+      if (made) await this.#conclude(batch, made, queue);
+      queue.drop((one) => one.trial.data.fault !== 'race' && this.#isSettled(one));
       return 'done';
     };
     await runBatches(queue, { admit, signal, run, onInternalError });
@@ -237,11 +236,11 @@ export class DataSweep {
     return this.#broken.has(fault) || typeof this.#planned.get(fault as DataFault) === 'string';
   }
 
-  async #conclude(cases: readonly DataCase[], { result, outcomes }: Made, queue: TrialQueue): Promise<void> {
+  async #conclude({ planned, taken }: Batch<DataCase>, { result, outcomes }: Made, queue: TrialQueue<DataCase>): Promise<void> {
     const unreached: DataCase[] = [];
     const suspects: (readonly [DataCase, Breach])[] = [];
-    for (const [index, one] of cases.entries()) {
-      const outcome = outcomes[index];
+    for (const [index, one] of taken.entries()) {
+      const outcome = outcomes[planned.indexOf(one)];
       if (outcome) this.#outcomes.set(one.name, outcome);
       if (outcome?.breach) suspects.push([one, outcome.breach]);
       else if (!outcome && index > 0) unreached.push(one);
@@ -300,11 +299,11 @@ export class DataSweep {
     return true;
   }
 
-  async #run(cases: readonly DataCase[], onStep?: (step: string) => void): Promise<Made | undefined> {
+  async #run(cases: readonly DataCase[], hooks: Pick<StoryRun, 'onStep' | 'isWanted'> = {}): Promise<Made | undefined> {
     const { runner, seed, signal } = this.#options;
     this.#runs += 1;
     const [story, topology] = [storyOfCases(cases, this.#lock), topologyOfCases(cases, runner.subject.lock)];
-    const result = await runner.run({ name: 'data', story, topology, seed: `${seed}-d${this.#runs}`, signal, ...(onStep && { onStep }) });
+    const result = await runner.run({ name: 'data', story, topology, seed: `${seed}-d${this.#runs}`, signal, ...hooks });
     if (result?.phases[0]?.ok) this.#startTime = Math.min(this.#startTime, startTimeOf(result));
     const read = result && (await outcomesIn(result));
     return result && { result, outcomes: cases.map(({ name }) => read?.cases.get(name)) };

@@ -7,7 +7,6 @@ import { huntProfileOf } from '../profile.ts';
 import { planStory } from '../story-runner.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { furtherTrials, singleFaults } from './plan-trials.ts';
-import { RunningBatch } from './running-batch.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { storyOfTrials } from './trial-story.ts';
 
@@ -118,38 +117,13 @@ describe('the trials of a sweep', () => {
   );
 });
 
-describe('the queue of trials', () => {
-  const trials = singleFaultsOn('single');
-  const queueOf = (startTime: number, some = trials) => new TrialQueue(some, { timeOf: () => 2_000, startTime });
-
-  it('deals each trial once, and never mixes leases', () => {
-    const queue = queueOf(1_000);
-    const batches = Array.from(trials, () => queue.take()).filter(({ length }) => length > 0);
-    expect(batches.flat().toSorted((one, other) => trials.indexOf(one) - trials.indexOf(other))).toEqual(trials);
-    expect(batches.filter((batch) => new Set(batch.map(({ ttl }) => ttl)).size > 1)).toEqual([]);
+it('lets no probe of health follow a fault, and no plain takeover a faulted one', () => {
+  const queue = new TrialQueue(singleFaults({ ...LEARNED, renews: true }, huntProfileOf(lockOf('single'), undefined)), {
+    timeOf: () => 1,
+    startTime: 1_000,
   });
-
-  it('makes longer runs of a lock that starts slowly', () => {
-    const shared = trials.filter(({ isAlone }) => !isAlone);
-    expect(queueOf(10_000, shared).take().length).toBeGreaterThan(queueOf(1_000, shared).take().length);
-  });
-
-  it('moves the later half of a long batch to another run, but no trial that has begun', () => {
-    const [queue, batch] = [queueOf(1_000, []), new RunningBatch(trials.slice(0, 12))];
-    const begin = (index: number) => batch.begin(trials[index]?.name ?? '');
-    using _ = queue.offer(batch);
-    begin(1);
-    expect([queue.isEmpty, queue.take(), queue.isEmpty]).toEqual([false, trials.slice(7, 12), true]);
-    expect([begin(6), begin(7), batch.trials]).toEqual([true, false, trials.slice(0, 7)]);
-  });
-
-  it('repeats a failed trial twice', () => {
-    const [trial] = trials;
-    const queue = new TrialQueue([], { timeOf: () => 2_000, startTime: 1_000 });
-    const again = () => {
-      queue.giveBack([], trial);
-      return queue.take();
-    };
-    expect([again(), again(), again()]).toEqual([[trial], [trial], []]);
-  });
+  const kinds: string[][] = [];
+  for (let batch = queue.open(); batch; batch = queue.open())
+    kinds.push([...new Set(batch.planned.map(({ trial: { probe, fault } }) => `${probe} ${fault ? 'faulted' : 'plain'}`))]);
+  expect(kinds).toEqual(expect.arrayContaining([['health plain'], ['takeover plain'], ['takeover faulted']]));
 });

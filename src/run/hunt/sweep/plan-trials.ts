@@ -6,7 +6,7 @@ import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
-import { type LockPhase, longerThan, type RequestFault, RIVAL, THIRD, type Trial, VICTIM } from '../../../model/trial.ts';
+import { type LockPhase, longerThan, type RequestFault, RIVAL, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { isServerError } from '../../faults/at-request.ts';
 import type { HuntProfile } from '../profile.ts';
@@ -22,6 +22,8 @@ export interface PlannedTrial {
   readonly ttl?: Millis;
   /** It changes the servers or takes long, so no other trial shares its run. */
   readonly isAlone?: true;
+  /** It shares a run only with trials of the same series. */
+  readonly series?: string;
   /** It is the first use of the lock on its servers, so nothing warms up before it. */
   readonly isCold?: true;
 }
@@ -224,11 +226,14 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
 /** A holder that does not renew must stay inside while another name is used. */
 const NAMES_TTL: Millis = 5_000;
 
-/** Each has its own run, so no earlier fault can be the cause. Work that is due once in each period changes hands only with its period. */
+/** A probe of health needs a run without faults. A takeover ends with a restart of its holder, so the next one meets a fresh process. */
+const seriesOf = (trial: Trial): string => `${victimOf(trial)} ${trial.probe} ${trial.fault ? 'after a fault' : 'without a fault'}`;
+
+/** Work that is due once in each period changes hands only with its period. */
 const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: HuntProfile): PlannedTrial[] => {
   if (ownWork !== undefined || contract?.oncePer) return [];
-  const alone = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
-    planned(trial, { isAlone: true, ...(mayChangeTtl && least > ttl && { ttl: least }) });
+  const inSeries = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
+    planned(trial, { series: seriesOf(trial), ...(mayChangeTtl && least > ttl && { ttl: least }) });
   const ofHolder: Trial[] = [
     { phase: 'holding', probe: 'takeover' },
     { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
@@ -243,11 +248,11 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
       : []),
   ];
   return [
-    alone({ phase: 'holding', probe: 'health' }),
-    alone({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
-    ...(contract?.readWrite && lock.renews ? [alone({ phase: 'holding', probe: 'readers' })] : []),
-    ...(lock.expires ? [alone({ phase: 'acquiring', probe: 'takeover' })] : []),
-    ...(lock.renews && lock.expires ? ofRenewal.map((trial) => alone(trial)) : []),
+    inSeries({ phase: 'holding', probe: 'health' }),
+    inSeries({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
+    ...(contract?.readWrite && lock.renews ? [inSeries({ phase: 'holding', probe: 'readers' })] : []),
+    ...(lock.expires ? [inSeries({ phase: 'acquiring', probe: 'takeover' })] : []),
+    ...(lock.renews && lock.expires ? ofRenewal.map((trial) => inSeries(trial)) : []),
   ];
 };
 
@@ -359,9 +364,9 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
 };
 
 /** Roughly, with its aftermath. */
-export const timeOf = ({ trial: { lasts = 'moment', phase, probe }, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
+export const timeOf = ({ trial: { lasts = 'moment', phase, probe, fault: kind }, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
   const lease = ttl ?? lock.ttl;
   const fault = typeof lasts === 'number' ? lasts : { moment: lease / 4, lease: 1.5 * lease, timeouts: 4_000 }[lasts];
-  const extra = probe ? (lock.renews ? longerThan(lease, 3) : 2_000) : phase === 'starting' ? lock.startTime / 2 : 0;
+  const extra = probe ? (lock.renews ? longerThan(lease, 3) : 2_000) : phase === 'starting' || kind === KILL ? lock.startTime / 2 : 0;
   return 1_000 + fault + extra + (lock.renews ? Math.max(1_200, lease / 3) : 0);
 };

@@ -12,13 +12,13 @@ const sweepWith = async (error: Error) => {
     admit: async () => ({ [Symbol.dispose]() {} }),
     signal: new AbortController().signal,
     onInternalError: ({ exitCode }) => exitCodes.add(exitCode),
-    async run(batch) {
-      if (batch.some(({ name }) => name === 'broken')) throw error;
-      tried.push(...batch.map(({ name }) => name));
+    async run({ planned, taken }) {
+      if (planned.some(({ name }) => name === 'broken')) throw error;
+      tried.push(...taken.map(({ name }) => name));
       return 'done';
     },
   });
-  return { tried, exitCodes: [...exitCodes] };
+  return { tried: tried.sort(), exitCodes: [...exitCodes] };
 };
 
 it('loses only the trial that meets an internal error', async () => {

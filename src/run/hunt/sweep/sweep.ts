@@ -16,11 +16,11 @@ import { type Find, nameOfFind } from '../investigate.ts';
 import { Repeats } from '../repeats.ts';
 import type { StoryRun } from '../story-runner.ts';
 import type { HuntTally, SweepTally } from '../tally.ts';
+import type { Batch } from './batch.ts';
 import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
 import { type Admit, runBatches } from './run-batches.ts';
-import { RunningBatch } from './running-batch.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
@@ -49,8 +49,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
 
 const PLANS = { single: singleFaults, further: furtherTrials } as const;
 const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
-/** A batch that lasts longer is also judged before its end. */
-const FIRST_CHECK: Millis = 10_000;
+/** A batch is also judged between its trials, but no more often than this. */
+const CHECK_INTERVAL: Millis = 6_000;
 /** Repeats of a trial in which its bug must show again. */
 const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
@@ -109,7 +109,7 @@ export class Sweep {
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
-    const result = await this.#run(trials, { isUrgent: true });
+    const result = await this.#run(trials);
     if (!result) return { phasesLeft: trials.length };
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
     const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
@@ -126,29 +126,22 @@ export class Sweep {
     const open = trials.filter((trial) => !this.#isDone(trial));
     const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime });
     const began = clock.now();
-    const run = (batch: readonly PlannedTrial[], runsAtOnce: () => number) =>
-      this.#try(stage, batch, queue, (step) => {
-        queue.begin(step);
+    const run = (batch: Batch, runsAtOnce: () => number) =>
+      this.#try(stage, batch, queue, () => {
         // As in the summary, a trial whose request never came does not count.
         const { trials: total } = this.#sweepTally[stage];
-        onProgress({ stage, begun: total - queue.unbegun, trials: total, timeLeft: queue.timeLeft(runsAtOnce()) });
+        onProgress({ stage, begun: total - queue.size, trials: total, timeLeft: queue.timeLeft(runsAtOnce()) });
       });
     await runBatches(queue, { admit, signal, run, onInternalError });
     this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
   }
 
-  async #try(
-    stage: SweepStage,
-    planned: readonly PlannedTrial[],
-    queue: TrialQueue,
-    onStep: (step: string) => void,
-  ): Promise<'done' | 'overloaded'> {
+  async #try(stage: SweepStage, batch: Batch, queue: TrialQueue, onStep: () => void): Promise<'done' | 'overloaded'> {
     const { signal, runner } = this.#options;
-    const running = new RunningBatch(planned);
-    const offer = queue.offer(running);
-    const result = await this.#run(planned, { onStep, goesOn: this.#whileNeeded(running) }).finally(() => offer[Symbol.dispose]());
+    const result = await this.#run(batch.planned, { onStep, isWanted: this.#untilNewBug(batch) });
+    batch.close();
     if (!result) return 'done';
-    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, running.trials);
+    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch.taken);
     // The program may need Sentinel's variables, although it does not use them.
     if (!isWarm) this.#isOnOneRedis = false;
     queue.giveBack(unreached, failed);
@@ -165,20 +158,20 @@ export class Sweep {
     return isWarm ? 'done' : 'overloaded';
   }
 
-  /** A batch ends when its history shows a new bug, so that the user learns of it soon, or when another run has its further trials. */
-  #whileNeeded(batch: RunningBatch<PlannedTrial>): NonNullable<StoryRun['goesOn']> {
+  /** A batch ends when its history shows a new bug, so that the user learns of it soon. */
+  #untilNewBug(batch: Batch): NonNullable<StoryRun['isWanted']> {
     const { clock } = this.#options;
     const began = clock.now();
-    let nextCheck = nanos(FIRST_CHECK);
+    let nextCheck = nanos(CHECK_INTERVAL);
     return async (step, history) => {
-      if (!batch.begin(step)) return false;
       const elapsed = clock.now() - began;
-      const isMidway = batch.trials.slice(1, -1).some(({ name }) => name === step);
-      if (elapsed < nextCheck || !isMidway) return true;
-      // Each check reads the whole history.
-      nextCheck = 2 * elapsed;
-      const judged = await checkHistory(history);
-      return !CAUSES.some((cause) => cause.breach && firstFindingOf(cause, judged) && this.#isNew(cause));
+      if (elapsed >= nextCheck && batch.planned.some((trial) => trial.name === step && batch.canTake(trial))) {
+        // Each check reads the whole history.
+        nextCheck = elapsed + Math.max(nanos(CHECK_INTERVAL), elapsed / 2);
+        const judged = await checkHistory(history);
+        if (CAUSES.some((cause) => cause.breach && firstFindingOf(cause, judged) && this.#isNew(cause))) batch.close();
+      }
+      return batch.claim(step);
     };
   }
 
@@ -205,7 +198,7 @@ export class Sweep {
       runner,
       signal,
       jobs: 1,
-      run: (story) => this.#run(trialsOf(story), { name, isUrgent: true }).catch(reportingTo(this.#options.onInternalError)),
+      run: (story) => this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
       shows: async (result, story) => (await outcomeOfBatch(result, trialsOf(story))).suspicions.some((again) => again.cause === cause),
     });
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);
@@ -232,10 +225,7 @@ export class Sweep {
     return withLockOptions(storyOfTrials(trials, this.#options.profile, this.#renews), this.#options.lockOptions);
   }
 
-  #run(
-    trials: readonly PlannedTrial[],
-    more: Pick<StoryRun, 'name' | 'onStep' | 'isUrgent' | 'goesOn'> = {},
-  ): Promise<RunResult | undefined> {
+  #run(trials: readonly PlannedTrial[], more: Pick<StoryRun, 'name' | 'onStep' | 'isWanted'> = {}): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(trials, this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile);
     const { lock } = runner.subject;
@@ -249,6 +239,8 @@ export class Sweep {
       seed: `${seed}-s${this.#runs}`,
       signal,
       mayBePartial: true,
+      // A batch is longer than any scenario, so it must not wait behind their starts.
+      isUrgent: true,
     });
   }
 

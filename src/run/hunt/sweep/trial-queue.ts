@@ -1,114 +1,117 @@
-/** Deals trials to runs. More runs at once wait in parallel, and each costs the processors a start. */
+/** Deals trials to runs. A run keeps its servers and processes, and takes the next trial whenever it is free. Another starts only if that pays. */
 
+import { availableParallelism } from 'node:os';
 import type { Millis } from '../../../model/time.ts';
+import { Batch } from './batch.ts';
 import type { PlannedTrial } from './plan-trials.ts';
-import type { RunningBatch } from './running-batch.ts';
 
-interface QueueOptions {
-  readonly timeOf: (trial: PlannedTrial) => Millis;
+interface QueueOptions<Trial> {
+  readonly timeOf: (trial: Trial) => Millis;
   /** How long a run takes to start. */
   readonly startTime: Millis;
+  readonly processors?: number;
 }
 
-/** The first trials have the faults that find most bugs. A run is judged at its end, so the first runs are short. */
-const EARLY_BATCHES = 3;
-/** A batch lasts at least this many start times. */
-const SHORTEST_BATCH = 5;
-/** Batches find more and last longer than trials that run alone, so they get most of the early starts. */
-const RUNS_PER_LONE_TRIAL = 3;
-/** Another run must also warm up and end, so it pays only if a batch has this much more left than the shortest one. */
-const WORTH_SPLITTING: Millis = 10_000;
+/** These bound a story and its history. */
+const [MOST_STEPS, LONGEST_BATCH] = [200, 120_000];
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
 
-export class TrialQueue {
-  readonly #options: QueueOptions;
-  #waiting: PlannedTrial[];
-  readonly #unbegun: Map<string, PlannedTrial>;
-  readonly #failures = new Map<PlannedTrial, number>();
-  readonly #running = new Set<RunningBatch<PlannedTrial>>();
-  #batches = 0;
-  #runs = 0;
+/** Waiting trials that can share a run. */
+interface Group<Trial> {
+  readonly trials: readonly [Trial, ...Trial[]];
+  /** The runs that are working on them. */
+  readonly runs: number;
+  /** How much sooner they would be done with one more. */
+  readonly gain: Millis;
+}
 
-  constructor(trials: readonly PlannedTrial[], options: QueueOptions) {
+const canShare = (one: PlannedTrial, other: PlannedTrial): boolean =>
+  !one.isAlone && !other.isAlone && one.ttl === other.ttl && one.series === other.series;
+
+export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
+  readonly #options: QueueOptions<Trial>;
+  /** All trials, the most telling first. */
+  #trials: readonly Trial[];
+  readonly #waiting: Set<Trial>;
+  readonly #failures = new Map<Trial, number>();
+  readonly #batches: Batch<Trial>[] = [];
+
+  constructor(trials: readonly Trial[], options: QueueOptions<Trial>) {
     this.#options = options;
-    this.#waiting = [...trials];
-    this.#unbegun = new Map(trials.map((trial) => [trial.name, trial]));
+    this.#trials = trials;
+    this.#waiting = new Set(trials);
   }
 
-  get isEmpty(): boolean {
-    return this.#waiting.length === 0 && !this.#straggler;
+  /** The number of trials that no run has taken. */
+  get size(): number {
+    return this.#waiting.size;
   }
 
-  /** Until the result is disposed of, a machine with room may move trials of this batch to another run. */
-  offer(batch: RunningBatch<PlannedTrial>): Disposable {
-    this.#running.add(batch);
-    return { [Symbol.dispose]: () => void this.#running.delete(batch) };
+  get needsRun(): boolean {
+    return this.#groupsInNeed().length > 0;
   }
 
-  /** The running batch that will end last, if it is worth splitting. */
-  get #straggler(): RunningBatch<PlannedTrial> | undefined {
-    const least = SHORTEST_BATCH * this.#options.startTime + WORTH_SPLITTING;
-    return [...this.#running]
-      .filter(({ unbegun }) => unbegun.length > 1 && this.#timeOf(unbegun) > least)
-      .toSorted((one, other) => this.#timeOf(other.unbegun) - this.#timeOf(one.unbegun))[0];
-  }
-
-  /** The next trials that can share a run. Empty if none is left. */
-  take(): PlannedTrial[] {
-    this.#runs += 1;
-    const first = this.#waiting.find(({ isAlone = false }) => isAlone === (this.#runs % RUNS_PER_LONE_TRIAL === 0)) ?? this.#waiting[0];
-    if (!first) return this.#straggler?.giveUpHalf() ?? [];
-    const rest = this.#waiting.filter((trial) => trial !== first);
-    const batch = [first];
-    const batchTime = first.isAlone ? 0 : this.#nextBatchTime();
-    for (const trial of rest) {
-      if (this.#timeOf(batch) >= batchTime) break;
-      if (!trial.isAlone && trial.ttl === first.ttl) batch.push(trial);
-    }
-    this.#waiting = rest.filter((trial) => !batch.includes(trial));
+  /** The batch of another run, if one is needed. Close it when that run ends. */
+  open(): Batch<Trial> | undefined {
+    const groups = this.#groupsInNeed();
+    // A trial that needs its own run gains little time, and may find a bug. Such trials get every second start.
+    const unserved = this.#batches.length % 2 === 1 ? groups.find(({ runs }) => runs === 0) : undefined;
+    const group = unserved ?? groups.toSorted((one, other) => other.gain - one.gain)[0];
+    if (!group) return undefined;
+    const [first, ...rest] = group.trials;
+    const { timeOf } = this.#options;
+    const batch = new Batch([first, ...rest.slice(0, MOST_STEPS)], { waiting: this.#waiting, timeOf, longest: LONGEST_BATCH });
+    this.#batches.push(batch);
     return batch;
   }
 
   /** `failed`: the trial in which the run ended without an answer. */
-  giveBack(unreached: readonly PlannedTrial[], failed: PlannedTrial | undefined): void {
-    this.#waiting.unshift(...unreached);
+  giveBack(unreached: readonly Trial[], failed: Trial | undefined): void {
+    for (const trial of unreached) this.#waiting.add(trial);
     if (!failed) return;
     const failures = (this.#failures.get(failed) ?? 0) + 1;
     this.#failures.set(failed, failures);
-    if (failures < TRIES) this.#waiting.push(failed);
+    if (failures >= TRIES) return;
+    this.#waiting.add(failed);
+    // It may end its next run too, so it goes last. A series keeps its order.
+    if (failed.series === undefined) this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
   }
 
   /** Takes trials back, to deal each of them alone. */
-  separate(trials: readonly PlannedTrial[]): void {
-    const others = this.#waiting.filter((trial) => !trials.includes(trial));
-    this.#waiting = [...others, ...trials.map((trial) => ({ ...trial, isAlone: true as const }))];
+  separate(trials: readonly Trial[]): void {
+    const alone = trials.map((trial) => ({ ...trial, isAlone: true }));
+    this.drop((trial) => trials.includes(trial));
+    this.#trials = [...this.#trials, ...alone];
+    this.giveBack(alone, undefined);
   }
 
-  begin(name: string): void {
-    this.#unbegun.delete(name);
-  }
-
-  get unbegun(): number {
-    return this.#unbegun.size;
+  drop(isNeedless: (trial: Trial) => boolean): void {
+    for (const trial of this.#waiting) if (isNeedless(trial)) this.#waiting.delete(trial);
   }
 
   timeLeft(runsAtOnce: number): Millis {
-    return this.#timeOf([...this.#unbegun.values()]) / Math.max(1, runsAtOnce) + this.#options.startTime;
+    return this.#timeOf([...this.#waiting]) / Math.max(1, runsAtOnce) + this.#options.startTime;
   }
 
-  /**
-   * Runs start one after the other, and should end together. If one starts every s, and all end after T, they do T² / 2s of work.
-   * So with 200 s of trials and starts of 1 s, the batches last 20 s, 19 s, 18 s and so on.
-   */
-  #nextBatchTime(): Millis {
-    const { startTime } = this.#options;
-    this.#batches += 1;
-    const untilEnd = this.#batches <= EARLY_BATCHES ? 0 : Math.sqrt(2 * startTime * this.#timeOf(this.#waiting));
-    return Math.max(SHORTEST_BATCH * startTime, untilEnd);
+  /** A start keeps one processor busy, which delays everything else. */
+  #groupsInNeed(): Group<Trial>[] {
+    const { startTime, processors = availableParallelism() } = this.#options;
+    const groups: [Trial, ...Trial[]][] = [];
+    for (const trial of this.#trials.filter((one) => this.#waiting.has(one))) {
+      const group = groups.find(([first]) => canShare(first, trial));
+      if (group) group.push(trial);
+      else groups.push([trial]);
+    }
+    return groups
+      .map((trials) => {
+        const [runs, work] = [this.#batches.filter((batch) => batch.canTake(trials[0])).length, this.#timeOf(trials)];
+        return { trials, runs, gain: runs === 0 ? work : work / runs - (work + startTime) / (runs + 1) };
+      })
+      .filter(({ runs, gain }) => runs === 0 || gain > startTime / processors);
   }
 
-  #timeOf(trials: readonly PlannedTrial[]): Millis {
+  #timeOf(trials: readonly Trial[]): Millis {
     return trials.reduce((sum, trial) => sum + this.#options.timeOf(trial), 0);
   }
 }

@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest';
+import type { Batch } from './batch.ts';
+import type { PlannedTrial } from './plan-trials.ts';
+import { TrialQueue } from './trial-queue.ts';
+
+const trialsOf = (count: number, more = (_: number) => ({})) =>
+  Array.from({ length: count }, (_, index) => ({ name: `t${index}`, ...more(index) }) as PlannedTrial);
+const queueOf = (trials: PlannedTrial[], startTime = 1_000, processors = 2) =>
+  new TrialQueue(trials, { timeOf: () => 2_000, startTime, processors });
+const names = (trials: readonly PlannedTrial[]) => trials.map(({ name }) => name);
+const open = (queue: TrialQueue) => queue.open() as Batch;
+
+const openAll = (queue: TrialQueue) => {
+  const batches = [];
+  while (queue.needsRun) batches.push(open(queue));
+  return batches;
+};
+
+it('gives the next trial to the run that is free first', () => {
+  const queue = queueOf(trialsOf(6));
+  const [slow, quick] = [open(queue), open(queue)];
+  for (const step of ['t1', 't2', 't3']) quick.claim(step);
+  expect(['warm-up', 't0', 't1', 't2', 't3', 't4'].filter((step) => slow.claim(step))).toEqual(['warm-up', 't0', 't4']);
+  expect([names(quick.taken), queue.size]).toEqual([['t1', 't2', 't3'], 1]);
+});
+
+it('deals each trial once, in bounded batches that mix no leases', () => {
+  const trials = trialsOf(900, (index) => ({ ttl: index % 3, isAlone: index % 100 === 0 }));
+  const [queue, batches] = [queueOf(trials, 60_000), [] as PlannedTrial[][]];
+  while (queue.needsRun)
+    for (const batch of openAll(queue)) {
+      for (const step of names(batch.planned)) batch.claim(step);
+      batches.push(batch.taken);
+    }
+  expect(names(batches.flat()).sort()).toEqual(names(trials).sort());
+  expect(Math.max(...batches.map(({ length }) => length))).toBe(60);
+  expect(batches.filter((taken) => taken.length > 1 && taken.some(({ ttl, isAlone }) => isAlone || ttl !== taken[0]?.ttl))).toEqual([]);
+});
+
+it('starts fewer runs of a lock that starts slowly, and more on more processors', () => {
+  const runs = (startTime: number, processors: number) => openAll(queueOf(trialsOf(100), startTime, processors)).length;
+  expect(runs(10_000, 2)).toBeLessThan(runs(1_000, 2));
+  expect(runs(10_000, 8)).toBeGreaterThan(runs(10_000, 2));
+});
+
+it('replaces a run that ends early', () => {
+  const queue = queueOf(trialsOf(3), 60_000);
+  const batch = open(queue);
+  expect(queue.needsRun).toBe(false);
+  batch.close();
+  expect([batch.claim('t1'), names(open(queue).planned)]).toEqual([false, ['t1', 't2']]);
+});
+
+it('repeats a failed trial twice', () => {
+  const queue = queueOf(trialsOf(1));
+  let tries = 0;
+  for (let batch = queue.open(); batch && tries < 10; batch = queue.open()) {
+    tries += 1;
+    queue.giveBack([], batch.taken[0]);
+  }
+  expect(tries).toBe(3);
+});
