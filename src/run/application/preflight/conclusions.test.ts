@@ -25,6 +25,11 @@ it.each<[string, Partial<Results>, object]>([
   ["a rival's start is no lease", { kill: takeover(300), longWork: { lostAfter: 3_000, alone: 2_900 } }, { ownTtl: null }],
   ['a hang-up shows no renewal', { longWork: { hangsUpAfter: 1_000 } }, { ownTtl: 5_000 }],
   ['a lock without a takeover stays', { kill: { victimAt: 0, heirAt: undefined } }, { ownTtl: null, renews: true }],
+  [
+    'long work shows the lease that a blocked takeover hides',
+    { kill: { victimAt: 0, heirAt: undefined }, longWork: { lostAfter: 4_000, alone: 0 } },
+    { ownTtl: 4_000 },
+  ],
 ])('%s', (_, results, expected) => {
   const service = { hasOwnWork: true, callsWork: true } as const;
   const { ownTtl, renews, application } = conclude({ service, worksOnce: false, pace, kill: takeover(5_000), ...results });

@@ -78,7 +78,9 @@ const behaviourOf = (results: Results): readonly [Lease, Partial<ApplicationTrai
       ? [{ ownTtl: seen.lease }, { isLeaseSeen: true }]
       : [{ ownTtl: null }, {}];
   const { victimAt, heirAt } = kill;
-  if (heirAt === undefined) return [{ ownTtl: null, renews: true }, { takeover: null }];
+  const hangUp = longWork && 'hangsUpAfter' in longWork && longWork;
+  if (heirAt === undefined)
+    return [longWork && 'lostAfter' in longWork ? leaseOf(0, results) : { ownTtl: null, renews: true }, { takeover: null, ...hangUp }];
   const takeover = Math.ceil(millis(heirAt - victimAt));
   const expiredAt = expiryOf(results);
   const freedAt = seen?.endsWithConnection ? victimAt : (expiredAt ?? heirAt);
@@ -89,7 +91,7 @@ const behaviourOf = (results: Results): readonly [Lease, Partial<ApplicationTrai
       takeover,
       ...(backOff > intervalOf(results) + LEASE_MARGIN && { backOff }),
       ...(expiredAt !== undefined && { isLeaseSeen: true }),
-      ...(longWork && 'hangsUpAfter' in longWork && longWork),
+      ...hangUp,
     },
   ];
 };
@@ -126,7 +128,7 @@ const takeoverInWords = ({ ownTtl, renews, application }: Measured, { callsWork 
   if (takeover === undefined) return [];
   if (takeover === null)
     return [
-      `No copy took over within ${duration(takeoverLimitOf(askedTtl))} after a holder was killed. If its lease is longer, state it with --ttl.`,
+      `No copy took over within ${duration(takeoverLimitOf(askedTtl))} after a holder was killed. ${ownTtl ? `A working holder loses its lock after ${duration(ownTtl)}.` : 'If its lease is longer, state it with --ttl.'}`,
     ];
   const longWork =
     hangsUpAfter !== undefined

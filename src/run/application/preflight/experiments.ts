@@ -9,12 +9,12 @@ import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits, timeIn } from '../../../model/service.ts';
 import { type Millis, millis } from '../../../model/time.ts';
-import { ROUND_TRIP } from '../../../model/tolerances.ts';
+import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_COPY } from '../../preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { conclude, intervalOf, type LongWork, type Results } from './conclusions.ts';
-import { findLock, type SeenLock } from './find-lock.ts';
+import { findLock, hasLeftLock, type SeenLock } from './find-lock.ts';
 import { backOffIn, type Pace, paceOf } from './pace.ts';
 import type { RowScout } from './row-scout.ts';
 import type { ServiceContext } from './watch-service.ts';
@@ -30,6 +30,8 @@ export interface Experiment extends ServiceContext {
   readonly service: ServiceTraits;
   /** An earlier preflight has seen that the work is done only once. Both copies start together, and the first hold is yet to come. */
   readonly worksOnce: boolean;
+  /** The result of a kill on earlier servers. */
+  readonly earlierKill: Results['kill'];
 }
 
 /** The work is done, and does not come again on these servers. The experiments need new ones. */
@@ -39,6 +41,16 @@ export class WorkIsDone extends Error {
   constructor(service: ServiceTraits) {
     super('its work is done only once');
     this.service = service;
+  }
+}
+
+/** Other work goes on, but the killed holder has left a lock that may block every takeover. Long work on these servers would show no lease. */
+export class TakeoverIsBlocked extends Error {
+  readonly kill: Results['kill'];
+
+  constructor(kill: Results['kill']) {
+    super('a dead copy has left a lock');
+    this.kill = kill;
   }
 }
 
@@ -67,7 +79,7 @@ export class ApplicationExperiments {
     bed.history.watch.onEvent((event) => this.#readiness.see(event));
   }
 
-  /** @throws WorkIsDone, NoMoreWork */
+  /** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
   async run(): Promise<Results> {
     const { events, history } = this.#options.bed;
     const results = await this.#experiment();
@@ -75,7 +87,7 @@ export class ApplicationExperiments {
   }
 
   async #experiment(): Promise<Results> {
-    const { bed, witness, service, contract, worksOnce } = this.#options;
+    const { bed, witness, service, contract, worksOnce, earlierKill } = this.#options;
     // The period says all that the stories need, and each experiment would take a whole one.
     if (contract?.oncePer) return { service, worksOnce, period: contract.oncePer.length };
     const isLeader = service.log?.leader !== undefined;
@@ -85,13 +97,19 @@ export class ApplicationExperiments {
     const calm = { service, worksOnce, pace };
     // Two were inside without a fault. The runs will report that, and no experiment could tell more.
     if (pace?.overlaps) return { ...calm, seen: await this.#findLock() };
+    if (earlierKill) {
+      const longWork = await this.#watchLongWork(await this.#holder(), longWorkOf({ lease: undefined, interval: intervalOf(calm) }));
+      return { ...calm, kill: earlierKill, longWork, seen: await this.#findLock() };
+    }
 
     const victim = await this.#holder();
     if (!victim) throw new NoMoreWork({ ...calm, hasRerun: this.#hasRerun, seen: await this.#findLock() });
     const heir = await this.#kill(victim, intervalOf(calm));
     if (heir && worksOnce) witness.keep(heir);
     const killed = { ...calm, kill: { victimAt: victim.at, heirAt: heir?.at }, seen: await this.#findLock() };
-    if (!heir || !service.callsWork) return killed;
+    if (!service.callsWork) return killed;
+    if (!heir && !worksOnce && this.#mayBlockTakeovers(victim)) throw new TakeoverIsBlocked(killed.kill);
+    if (!heir) return killed;
 
     const { ownTtl, application } = conclude({ ...killed, longestSleep: backOffIn(bed.events, bed.history.watch.run) });
     const longWork = await this.#keepHolder(victim, heir, { ...application, lease: ownTtl ?? undefined });
@@ -101,6 +119,11 @@ export class ApplicationExperiments {
 
   get #hasRerun(): boolean {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
+  }
+
+  #mayBlockTakeovers(victim: Enter): boolean {
+    const { events, history } = this.#options.bed;
+    return events.some((event) => isEnter(event) && event.at > victim.at + BUSY_DELAY) && hasLeftLock(copyOf(victim), history.watch.run);
   }
 
   async #findLock(): Promise<SeenLock | undefined> {
@@ -175,11 +198,15 @@ export class ApplicationExperiments {
     await this.#start(copyOf(victim));
     if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
     const alone = worksOnce ? millis(bed.now - heir.at) : 0;
-    const holder = worksOnce ? heir : await this.#holder();
+    return this.#watchLongWork(worksOnce ? heir : await this.#holder(), longWorkOf(known), alone);
+  }
+
+  async #watchLongWork(holder: Enter | undefined, length: Millis, alone = 0): Promise<LongWork | undefined> {
+    const { bed } = this.#options;
     if (!holder) return undefined;
     const ends = (event: HistoryEvent): boolean =>
       isEnter(event) ? event.key === holder.key && event.op > holder.op : event.type === 'exit' && event.op === holder.op;
-    const end = await bed.next('the lock of a working holder to end, unless it is renewed', ends, longWorkOf(known));
+    const end = await bed.next('the lock of a working holder to end, unless it is renewed', ends, length);
     const after = end && Math.ceil(millis(end.at - holder.at));
     if (after === undefined)
       return { wasSilent: bed.history.watch.run.traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0 };

@@ -43,6 +43,23 @@ it('finds a lock that a rival has once overwritten before the work began', () =>
   expect(seen?.name).toBe('mutex');
 });
 
+it.each([
+  ['one work', 'wwwww', 'brief'],
+  ['many jobs', 'xyzww', undefined],
+])('takes a key that ends early for the lock of %s only if it explains an overlap of most', (_, jobs, name) => {
+  const turn = (talk: Copies, copy: string, op: number) => {
+    const hold = { op, key: `job-${jobs[op]}` };
+    talk
+      .create(copy, 'brief')
+      .line(`${copy}/1`, { type: 'enter', ...hold })
+      .wait(10)
+      .remove(copy, 'brief')
+      .wait(200);
+    if (op < 3) talk.line(`${copy}/1`, { type: 'exit', ...hold });
+  };
+  expect(lockOf(turn, ['c1', 'c2', 'c1', 'c2', 'c1'])?.name).toBe(name);
+});
+
 it('needs two holds', () => {
   expect(lockOf((talk, copy) => job(talk, copy, 'mutex'), ['c1'])).toBeUndefined();
 });

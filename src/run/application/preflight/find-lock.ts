@@ -66,11 +66,19 @@ const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] =>
       : []),
   ].map((entry) => ({ hold, entry }));
 
-/** The end of a hold may be seen after its release, so its first half counts. A bug that ends a lock sooner shows as an overlap. */
-const lastsThroughWork = ({ hold, entry }: Sighting, { turns: { held } }: RunState): boolean =>
-  entry.ended?.what === 'expired' ||
-  entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY) ||
-  held.some((other) => other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to);
+/** The end of a hold may be seen after its release, so its first half counts. */
+const lastsThroughWork = ({ hold, entry }: Sighting): boolean =>
+  entry.ended?.what === 'expired' || entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY);
+
+/** A bug that ends a lock sooner shows as an overlap. A key that ends early without harm to most of its work guards something else. */
+const guardingAmong = (sightings: readonly Sighting[], { turns: { held } }: RunState): Sighting[] => {
+  const overlaps = ({ hold }: Sighting): boolean =>
+    held.some((other) => other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to);
+  const possible = sightings.filter((one) => lastsThroughWork(one) || overlaps(one));
+  const workOf = ({ entry: { key } }: Sighting, some: readonly Sighting[]): number =>
+    new Set(some.filter(({ entry }) => entry.key === key).map(({ hold }) => hold.key)).size;
+  return possible.filter((one) => lastsThroughWork(one) || 2 * workOf(one, possible) >= workOf(one, sightings));
+};
 
 /** A copy may hold several keys of one form at once. The key of some work is the one that all its holds had, and that is named after it or is newest. */
 const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined => {
@@ -136,7 +144,7 @@ const firstExpiryOf = ({ created, updates }: Entry): Change | undefined =>
   created.ephemeral ? undefined : [created, ...updates].find(({ ttl }) => ttl !== undefined);
 
 /** A cache or a status is written without a condition, and belongs to no session. */
-const isTakenAsLock = ({ entry }: Sighting): boolean =>
+const isTakenAsLock = ({ entry }: Pick<Sighting, 'entry'>): boolean =>
   entry.created.ephemeral === true || mayExclude(entry.created.exchange?.shape ?? '', firstExpiryOf(entry) !== undefined);
 
 /** A lock may also check and write in two requests. Rivals then read a plain key, which has a lease or is removed. They share lists and sets anyway. */
@@ -231,6 +239,10 @@ const describe = (candidate: Candidate, run: RunState): SeenLock => {
   };
 };
 
+/** Whether a dead copy still has some lock, which need not be that of its work. */
+export const hasLeftLock = (copy: string, { entries }: RunState): boolean =>
+  entries.open.some((entry) => entry.owner === copy && isTakenAsLock({ entry }));
+
 interface Search {
   /** The keys that the user has named. */
   readonly pattern?: string | undefined;
@@ -239,10 +251,8 @@ interface Search {
 }
 
 export const findLock = (run: RunState, { pattern = '*', trustsNames = false }: Search = {}): SeenLock | undefined => {
-  const seen = run.turns.held
-    .flatMap((hold) => sightingsOf(hold, run))
-    .filter((one) => matchesPattern(pattern, one.entry.key) && lastsThroughWork(one, run));
-  const candidates = [...grouped(seen, formOf).values()]
+  const seen = run.turns.held.flatMap((hold) => sightingsOf(hold, run)).filter((one) => matchesPattern(pattern, one.entry.key));
+  const candidates = [...grouped(guardingAmong(seen, run), formOf).values()]
     .map((all) => withOneKeyEach(all) ?? [])
     .map((sightings): Candidate => ({ sightings, naming: trustsNames ? namingOf(sightings) : undefined }));
   // The record of a finished job stays, and so lasts through its worker's later jobs as a leader's lock would.

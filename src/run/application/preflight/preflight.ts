@@ -4,7 +4,7 @@
  * 2. Where the servers can show its lock and its lease, they are read there. The program then gets the usual stories.
  * 3. Otherwise experiments on two copies find them, and it gets the stories of an application.
  *
- * Work that is done only once needs a second test bed. A refusal keeps the output of the copies.
+ * Work that is done only once needs a second test bed, and so does a blocked takeover. A refusal keeps the output of the copies.
  */
 
 import type { ApplicationTraits } from '../../../model/application.ts';
@@ -23,7 +23,7 @@ import { serverNamesOf, sharesLinks } from '../../testbed/users-servers.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { type Choice, chooseWitness } from './choose-witness.ts';
 import { conclude, measuredInWords, type Results } from './conclusions.ts';
-import { ApplicationExperiments, type Experiment, NoMoreWork, WorkIsDone } from './experiments.ts';
+import { ApplicationExperiments, type Experiment, NoMoreWork, TakeoverIsBlocked, WorkIsDone } from './experiments.ts';
 import { type LockFacts, readLock } from './read-lock.ts';
 import { RowScout } from './row-scout.ts';
 import { needsClaims, needsWitness, noWorkLeft } from './service-refusals.ts';
@@ -43,6 +43,7 @@ interface Earlier {
   readonly writesEvents?: boolean;
   /** The witness of work that was done for good. */
   readonly done?: ServiceTraits;
+  readonly kill?: Results['kill'];
 }
 
 const NO_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } as const;
@@ -64,11 +65,11 @@ const factsOf = (results: Results, { bed, askedTtl, contract }: ServiceContext, 
   };
 };
 
-/** @throws WorkIsDone, NoMoreWork */
+/** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
 const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
-  const { name, contract, service, worksOnce, askedTtl, say } = experiment;
+  const { name, contract, service, worksOnce, earlierKill, askedTtl, say } = experiment;
   if (contract?.permits || contract?.readWrite) throw needsClaims();
-  if (!worksOnce) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
+  if (!worksOnce && !earlierKill) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
   const results = await new ApplicationExperiments(experiment).run();
   for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
   const work = workTraitsOf(results, experiment);
@@ -80,7 +81,7 @@ const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
 };
 
 /** `firstWitness`: it has been open since the first copy started. */
-const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, { done }: Earlier): Promise<LockFacts> => {
+const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, { done, kill }: Earlier): Promise<LockFacts> => {
   const { bed, name, options, say } = context;
   const choice: Choice = done ? { service: done, isReadable: false } : await chooseWitness(context);
   const countsJobs = options.delivery !== undefined || options.load?.includes(JOB);
@@ -91,7 +92,7 @@ const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, 
   const witness = logWitness ?? firstWitness;
   using scout = new RowScout(bed, witness);
   const facts = isReadable && !countsJobs && (await readLock(context, scout, logWitness ? bed.now : 0));
-  if (!facts) return await byExperiments({ ...context, service, witness, scout, worksOnce: done !== undefined });
+  if (!facts) return await byExperiments({ ...context, service, witness, scout, worksOnce: done !== undefined, earlierKill: kill });
   if (!logWitness) return facts;
   say(`${name} logs its holds of ${facts.word}, which take about ${facts.jobDuration} ms. Its log shows who holds the lock.`);
   return { ...facts, service: { ...service, busiestKey: facts.word } };
@@ -158,6 +159,7 @@ export const preflightOfApplication = (
   earlier: Earlier = {},
 ): Promise<ObservedService> =>
   observe(source, on, options, earlier).catch((error: unknown) => {
+    if (error instanceof TakeoverIsBlocked) return preflightOfApplication(source, on, options, { ...earlier, kill: error.kill });
     if (!(error instanceof WorkIsDone)) throw error;
     options.say('Its work is done only once, so its copies start together, and again when they end.');
     return observe(source, on, options, { done: error.service });
