@@ -31,6 +31,7 @@ it.each<[string, Send[], Send[], Send]>([
   ['in Redis', [], [redis('SET NX', 'lock'), redis('GET')], redis('INCR')],
   ['in SQL', [], [sql('SELECT pg_advisory_lock'), sql('SELECT stock'), sql('UPDATE stock', 0)], SALE],
   ['beside a watched table of leases', [WATCHED_LEASE], [WATCHED_LEASE], SALE],
+  ['after the stock has sold out', [WATCHED_LEASE, sql('UPDATE stock', 0)], [WATCHED_LEASE], SALE],
   ['beside a table that refused a rival', [LEASE, sql('UPDATE leases', 0)], [LEASE], SALE],
   ['in the table of the lock', [sql('UPDATE jobs', 0)], [sql('UPDATE jobs', 0)], sql('UPDATE jobs')],
 ])('passes a scenario only if the copies still wrote data under its fault: %s', (_, before, idling, write) => {

@@ -26,14 +26,13 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
  */
 const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[] => {
   const attempts = requests.filter((one) => ['write', 'unknown'].includes(useOf(one)) && (one.topic !== 'lock' || isSqlWork(one)));
-  const lockTables = new Set(
-    attempts
-      .filter((one) => one.topic === 'lock' && (one.changes.length > 0 || (one.reply && one.reply.at < faultAt && !hasSucceeded(one))))
-      .map(subjectOf),
-  );
-  const writes = attempts.filter(hasSucceeded);
-  const elsewhere = writes.filter((one) => !lockTables.has(subjectOf(one)));
-  return elsewhere.length > 0 ? elsewhere : writes;
+  const outside = (showsLock: (one: Exchange) => boolean, writes: Exchange[]): Exchange[] => {
+    const tables = new Set(attempts.filter((one) => one.topic === 'lock' && showsLock(one)).map(subjectOf));
+    const elsewhere = writes.filter((one) => !tables.has(subjectOf(one)));
+    return elsewhere.length > 0 ? elsewhere : writes;
+  };
+  const unwatched = outside(({ changes }) => changes.length > 0, attempts.filter(hasSucceeded));
+  return outside((one) => (one.reply?.at ?? NEVER) < faultAt && !hasSucceeded(one), unwatched);
 };
 
 /** The copies of a scenario wrote nothing from its first fault on, though they had before. Sound data then says nothing of that fault. */
