@@ -38,3 +38,6 @@ export const clockFrom = (origin: Origin): Clock => {
 
 /** A moment since 1970 as ISO 8601 writes it: `2026-03-04T10:15:02.120Z`. */
 export const isoDate = (since1970: Millis): string => new Date(since1970).toISOString();
+
+/** A timer with a longer delay fires at once. */
+export const LONGEST_TIMER: Millis = 2 ** 31 - 1;

@@ -10,7 +10,7 @@ import type { Lock } from '../../model/lock.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import { randomFrom } from '../../model/random.ts';
 import { askersOf } from '../../model/scenario.ts';
-import { clockFrom, type Millis, nanos } from '../../model/time.ts';
+import { clockFrom, LONGEST_TIMER, type Millis, nanos } from '../../model/time.ts';
 import { Ledger } from '../../servers/ledger.ts';
 import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { hasProcessorTime, ownWaitForCpu } from '../../servers/runtime/processor-time.ts';
@@ -50,8 +50,6 @@ const CONNECT_AGAIN: Millis = 50;
 /** A program that keeps ending while its server is down is started more slowly after that. The longer its lease, the longer such a fault lasts. */
 const QUICK_STARTS = 10;
 const STARTS_EACH_LEASE = 20;
-/** The longest time that a timer supports. */
-const LONGEST: Millis = 2 ** 31 - 1;
 
 let run = new Run();
 
@@ -163,7 +161,7 @@ const runContender = async (assignment: Assignment): Promise<void> => {
 const runOwnWork = async (assignment: Assignment, customLock: CustomLockAssignment): Promise<void> => {
   if (run.stop.signal.aborted) return;
   await using work = await (await import('../custom/connect.ts')).startWork(assignment, customLock);
-  await Promise.race([work.ended, pause(LONGEST, run.stop.signal).catch(() => {})]);
+  await Promise.race([work.ended, pause(LONGEST_TIMER, run.stop.signal).catch(() => {})]);
 };
 
 /** Tries to connect until it succeeds; undefined if the contender must stop before. */

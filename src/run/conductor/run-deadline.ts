@@ -3,7 +3,7 @@ import { LONGEST_SETTLE } from '../../model/data.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
-import type { Millis } from '../../model/time.ts';
+import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
 
 /** For starting, healing and stopping. Each has a shorter limit of its own. */
 const START_AND_STOP_LIMIT: Millis = 120_000;
@@ -33,6 +33,9 @@ export const deadlineOf = ({ steps, recovery, workload: { ttl } }: Story): Milli
 /** Aborts with `signal`, or with an InfrastructureError after `limit`. Ends when disposed of. */
 export const withDeadline = (limit: Millis, signal: AbortSignal): { readonly signal: AbortSignal } & Disposable => {
   const late = new AbortController();
-  const timer = setTimeout(() => late.abort(new InfrastructureError(`the run did not end within ${duration(limit)}`)), limit);
+  const timer = setTimeout(
+    () => late.abort(new InfrastructureError(`the run did not end within ${duration(limit)}`)),
+    Math.min(limit, LONGEST_TIMER),
+  );
   return { signal: AbortSignal.any([signal, late.signal]), [Symbol.dispose]: () => clearTimeout(timer) };
 };

@@ -33,7 +33,10 @@ const shows = (violation: string, { breach, name }: HuntCause): boolean =>
 /** `own`: only failures that the built-in lock of the same kind avoids. `any`: all failures. */
 export type Scope = 'own' | 'any';
 
-const failuresIn = ({ verdict, mistakes = [], checks }: RunResult, scope: Scope): readonly string[] => {
+/** A run that is under way has these too. */
+export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'failure'>;
+
+const failuresIn = ({ verdict, mistakes = [], checks }: RunFindings, scope: Scope): readonly string[] => {
   if (verdict !== 'violated' && verdict !== 'unavailable') return [];
   if (scope === 'own') return mistakes;
   const counting = checks.flatMap((check) => (check.verdict === 'fail' ? check.findings.filter(({ counts }) => counts) : []));
@@ -41,7 +44,7 @@ const failuresIn = ({ verdict, mistakes = [], checks }: RunResult, scope: Scope)
 };
 
 /** Undefined if the lock did not fail. */
-export const huntCauseOf = (result: RunResult, scope: Scope): HuntCause | undefined => {
+export const huntCauseOf = (result: RunFindings, scope: Scope): HuntCause | undefined => {
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
   return (

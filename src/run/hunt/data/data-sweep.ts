@@ -24,6 +24,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { Slots } from '../../testbed/slots.ts';
+import type { RunFindings } from '../cause.ts';
 import { Repeats } from '../repeats.ts';
 import type { StoryRun, StoryRunner } from '../story-runner.ts';
 import type { Batch } from '../sweep/batch.ts';
@@ -31,6 +32,7 @@ import type { PlannedTrial } from '../sweep/plan-trials.ts';
 import { runBatches } from '../sweep/run-batches.ts';
 import { isInShard, type SweepOptions } from '../sweep/sweep.ts';
 import { TrialQueue } from '../sweep/trial-queue.ts';
+import { claimUntilFind } from '../sweep/until-find.ts';
 import { type CaseOutcome, outcomesIn } from './case-outcomes.ts';
 import { casesAt, controlOf, type DataCase, faultFor, storyOfCases, type Terrain } from './plan-data.ts';
 
@@ -61,6 +63,9 @@ export const topologyOfCases = (cases: readonly PlannedTrial[], { topologies }: 
 
 /** The copies take about as long as the servers with their setup. */
 const startTimeOf = ({ phases: [start] }: RunResult): Millis => 2 * (start?.took ?? 0);
+
+const hasBrokenData = ({ checks }: RunFindings): boolean =>
+  checks.some(({ findings }) => findings.some(({ check, breach }) => check === 'data' && breach));
 
 export class DataSweep {
   readonly #options: DataSweepOptions;
@@ -219,7 +224,9 @@ export class DataSweep {
     const queue = new TrialQueue<DataCase>(cases, { timeOf, startTime: this.#startTime });
     const onStep = (): void => doing(queue.size > 0 ? plural(queue.size, 'more trial') : 'waiting for its last trials');
     const run = async (batch: Batch<DataCase>): Promise<'done'> => {
-      const made = await this.#run(batch.planned, { onStep, isWanted: async (step) => batch.claim(step) });
+      // Races are short, and the best of their proofs is chosen at the end.
+      const isWanted = claimUntilFind(batch, (soFar) => batch.taken[0]?.trial.data.fault !== 'race' && hasBrokenData(soFar));
+      const made = await this.#run(batch.planned, { onStep, isWanted, mayBePartial: true });
       batch.close();
       if (made) await this.#conclude(batch, made, queue);
       queue.drop((one) => one.trial.data.fault !== 'race' && this.#isSettled(one));
@@ -242,6 +249,7 @@ export class DataSweep {
     for (const [index, one] of taken.entries()) {
       const outcome = outcomes[planned.indexOf(one)];
       if (outcome) this.#outcomes.set(one.name, outcome);
+      if (this.#options.signal.aborted) continue;
       if (outcome?.breach) suspects.push([one, outcome.breach]);
       else if (!outcome && index > 0) unreached.push(one);
       else if (outcome?.result !== 'holds') {
@@ -299,11 +307,11 @@ export class DataSweep {
     return true;
   }
 
-  async #run(cases: readonly DataCase[], hooks: Pick<StoryRun, 'onStep' | 'isWanted'> = {}): Promise<Made | undefined> {
+  async #run(cases: readonly DataCase[], more: Pick<StoryRun, 'onStep' | 'isWanted' | 'mayBePartial'> = {}): Promise<Made | undefined> {
     const { runner, seed, signal } = this.#options;
     this.#runs += 1;
     const [story, topology] = [storyOfCases(cases, this.#lock), topologyOfCases(cases, runner.subject.lock)];
-    const result = await runner.run({ name: 'data', story, topology, seed: `${seed}-d${this.#runs}`, signal, ...hooks });
+    const result = await runner.run({ name: 'data', story, topology, seed: `${seed}-d${this.#runs}`, signal, ...more });
     if (result?.phases[0]?.ok) this.#startTime = Math.min(this.#startTime, startTimeOf(result));
     const read = result && (await outcomesIn(result));
     return result && { result, outcomes: cases.map(({ name }) => read?.cases.get(name)) };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { CAUSES, firstFindingOf, type HuntCause, huntCauseOf } from '../cause.ts';
+import { CAUSES, firstFindingOf, type HuntCause, huntCauseOf, type RunFindings } from '../cause.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 import { hitsServers } from './trial-story.ts';
 
@@ -27,7 +27,7 @@ export interface BatchOutcome {
 }
 
 /** Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can explain. */
-export const causesIn = (result: RunResult, trials: readonly PlannedTrial[], isStuck: boolean): HuntCause[] => {
+export const causesIn = (result: RunFindings, trials: readonly PlannedTrial[], isStuck: boolean): HuntCause[] => {
   const breaches = CAUSES.filter((cause) => cause.breach && firstFindingOf(cause, result));
   const other = huntCauseOf(result, 'own');
   if (breaches.length > 0 || !other || trials.some(hitsServers)) return breaches;

@@ -9,6 +9,7 @@ interface BatchOptions<Trial> {
   readonly timeOf: (trial: Trial) => Millis;
   /** It takes no further trial once its trials last this long. */
   readonly longest: Millis;
+  readonly onClose: () => void;
 }
 
 export class Batch<Trial extends PlannedTrial = PlannedTrial> {
@@ -40,6 +41,7 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
   /** It takes no further trial. */
   close(): void {
     this.#ahead = [];
+    this.#options.onClose();
   }
 
   #take(trial: Trial): void {
@@ -47,6 +49,7 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
     waiting.delete(trial);
     this.taken.push(trial);
     this.#length += timeOf(trial);
-    this.#ahead = this.#length < longest ? this.#ahead.slice(this.#ahead.indexOf(trial) + 1) : [];
+    this.#ahead = this.#ahead.slice(this.#ahead.indexOf(trial) + 1);
+    if (this.#length >= longest) this.close();
   }
 }

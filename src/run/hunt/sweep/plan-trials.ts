@@ -226,14 +226,15 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
 /** A holder that does not renew must stay inside while another name is used. */
 const NAMES_TTL: Millis = 5_000;
 
-/** A probe of health needs a run without faults. A takeover ends with a restart of its holder, so the next one meets a fresh process. */
-const seriesOf = (trial: Trial): string => `${victimOf(trial)} ${trial.probe} ${trial.fault ? 'after a fault' : 'without a fault'}`;
+/** A probe must meet processes that no earlier fault has changed. A takeover restarts its holder, so another may follow it. */
+const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
+  trial.fault ? { isAlone: true } : { series: `${victimOf(trial)} ${trial.probe}` };
 
 /** Work that is due once in each period changes hands only with its period. */
 const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: HuntProfile): PlannedTrial[] => {
   if (ownWork !== undefined || contract?.oncePer) return [];
-  const inSeries = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
-    planned(trial, { series: seriesOf(trial), ...(mayChangeTtl && least > ttl && { ttl: least }) });
+  const plan = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
+    planned(trial, { ...companyOf(trial), ...(mayChangeTtl && least > ttl && { ttl: least }) });
   const ofHolder: Trial[] = [
     { phase: 'holding', probe: 'takeover' },
     { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
@@ -248,11 +249,11 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
       : []),
   ];
   return [
-    inSeries({ phase: 'holding', probe: 'health' }),
-    inSeries({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
-    ...(contract?.readWrite && lock.renews ? [inSeries({ phase: 'holding', probe: 'readers' })] : []),
-    ...(lock.expires ? [inSeries({ phase: 'acquiring', probe: 'takeover' })] : []),
-    ...(lock.renews && lock.expires ? ofRenewal.map((trial) => inSeries(trial)) : []),
+    plan({ phase: 'holding', probe: 'health' }),
+    plan({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
+    ...(contract?.readWrite && lock.renews ? [plan({ phase: 'holding', probe: 'readers' })] : []),
+    ...(lock.expires ? [plan({ phase: 'acquiring', probe: 'takeover' })] : []),
+    ...(lock.renews && lock.expires ? ofRenewal.map((trial) => plan(trial)) : []),
   ];
 };
 

@@ -1,3 +1,5 @@
+import { EventEmitter, once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { BypassError } from '../../../model/errors.ts';
 import type { PlannedTrial } from './plan-trials.ts';
@@ -27,4 +29,24 @@ it('loses only the trial that meets an internal error', async () => {
 
 it('ends at an error that spoils every run', async () => {
   await expect(sweepWith(new BypassError('past its link'))).rejects.toThrow(BypassError);
+});
+
+it('goes on with the other trials while a find is being confirmed', async () => {
+  const trials = ['finds', 'other'].map((name) => ({ name }) as PlannedTrial);
+  const [runs, ended] = [new EventEmitter(), [] as string[]];
+  await runBatches(new TrialQueue(trials, { timeOf: () => 1, startTime: 1_000 }), {
+    admit: async () => ({ [Symbol.dispose]() {} }),
+    signal: new AbortController().signal,
+    onInternalError() {},
+    async run(batch) {
+      const name = batch.taken[0]?.name ?? '';
+      await setImmediate();
+      batch.close();
+      if (name === 'finds') await once(runs, 'other');
+      ended.push(name);
+      runs.emit(name);
+      return 'done';
+    },
+  });
+  expect(ended).toEqual(['other', 'finds']);
 });

@@ -37,7 +37,7 @@ export const runBatches = async <Trial extends PlannedTrial>(
   };
   while (goesOn() && (queue.needsRun || running.size > 0)) {
     if (!queue.needsRun || running.size + 1 > limit) {
-      await Promise.race(running);
+      await Promise.race([...running, queue.nextClose()]);
       continue;
     }
     const batch = runNext(await admit())

@@ -5,24 +5,24 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { checkHistory } from '../../../judge/check-history.ts';
 import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
-import { type Clock, type Millis, millis, nanos } from '../../../model/time.ts';
+import { type Clock, type Millis, millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { CAUSES, firstFindingOf, type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
+import { type HuntCause, idOf, isAmong, isReported } from '../cause.ts';
 import { type HuntOptions, WHOLE, withLockOptions } from '../hunter.ts';
 import { type Find, nameOfFind } from '../investigate.ts';
 import { Repeats } from '../repeats.ts';
 import type { StoryRun } from '../story-runner.ts';
 import type { HuntTally, SweepTally } from '../tally.ts';
 import type { Batch } from './batch.ts';
-import { outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
+import { causesIn, outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
 import { type Admit, runBatches } from './run-batches.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
+import { claimUntilFind } from './until-find.ts';
 
 export type SweepStage = 'single' | 'further';
 
@@ -49,8 +49,6 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
 
 const PLANS = { single: singleFaults, further: furtherTrials } as const;
 const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
-/** A batch is also judged between its trials, but no more often than this. */
-const CHECK_INTERVAL: Millis = 6_000;
 /** Repeats of a trial in which its bug must show again. */
 const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
@@ -138,7 +136,8 @@ export class Sweep {
 
   async #try(stage: SweepStage, batch: Batch, queue: TrialQueue, onStep: () => void): Promise<'done' | 'overloaded'> {
     const { signal, runner } = this.#options;
-    const result = await this.#run(batch.planned, { onStep, isWanted: this.#untilNewBug(batch) });
+    const isWanted = claimUntilFind(batch, (soFar) => causesIn(soFar, batch.taken, false).some((cause) => this.#isNew(cause)));
+    const result = await this.#run(batch.planned, { onStep, isWanted });
     batch.close();
     if (!result) return 'done';
     const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch.taken);
@@ -156,23 +155,6 @@ export class Sweep {
     this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
     runner.discard(result);
     return isWarm ? 'done' : 'overloaded';
-  }
-
-  /** A batch ends when its history shows a new bug, so that the user learns of it soon. */
-  #untilNewBug(batch: Batch): NonNullable<StoryRun['isWanted']> {
-    const { clock } = this.#options;
-    const began = clock.now();
-    let nextCheck = nanos(CHECK_INTERVAL);
-    return async (step, history) => {
-      const elapsed = clock.now() - began;
-      if (elapsed >= nextCheck && batch.planned.some((trial) => trial.name === step && batch.canTake(trial))) {
-        // Each check reads the whole history.
-        nextCheck = elapsed + Math.max(nanos(CHECK_INTERVAL), elapsed / 2);
-        const judged = await checkHistory(history);
-        if (CAUSES.some((cause) => cause.breach && firstFindingOf(cause, judged) && this.#isNew(cause))) batch.close();
-      }
-      return batch.claim(step);
-    };
   }
 
   #isNew(cause: HuntCause): boolean {

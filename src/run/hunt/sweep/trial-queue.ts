@@ -36,6 +36,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   readonly #waiting: Set<Trial>;
   readonly #failures = new Map<Trial, number>();
   readonly #batches: Batch<Trial>[] = [];
+  #onClose = (): void => {};
 
   constructor(trials: readonly Trial[], options: QueueOptions<Trial>) {
     this.#options = options;
@@ -52,6 +53,13 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return this.#groupsInNeed().length > 0;
   }
 
+  /** Resolves when a batch takes no more trials. Its run may go on for long, to confirm a find. */
+  nextClose(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onClose = resolve;
+    });
+  }
+
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
     const groups = this.#groupsInNeed();
@@ -61,7 +69,12 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     if (!group) return undefined;
     const [first, ...rest] = group.trials;
     const { timeOf } = this.#options;
-    const batch = new Batch([first, ...rest.slice(0, MOST_STEPS)], { waiting: this.#waiting, timeOf, longest: LONGEST_BATCH });
+    const batch = new Batch([first, ...rest.slice(0, MOST_STEPS)], {
+      waiting: this.#waiting,
+      timeOf,
+      longest: LONGEST_BATCH,
+      onClose: () => this.#onClose(),
+    });
     this.#batches.push(batch);
     return batch;
   }
