@@ -2,6 +2,7 @@
 
 import type { Entry } from '../../history/entries.ts';
 import { grantedEntriesOf } from '../../history/held-key.ts';
+import { awaitsHandshake } from '../../history/ignored-handshake.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import { NEVER } from '../../history/time-span.ts';
@@ -180,6 +181,7 @@ export function* wakeUp(run: RunState, stalls: readonly Stall[]): Generator<Accu
     const opening = openingOf(stall, run);
     if (!opening) continue;
     const [{ process }] = stall.turns;
+    if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
     const bound = boundOf(stall, opening, handovers, run) + run.pauses.withTap(process, opening.from, stall.to);
     yield neverGranted(stall, opening, bound, run) ?? lostWakeUp(stall, opening, bound, run);
   }

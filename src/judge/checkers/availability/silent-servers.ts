@@ -4,13 +4,16 @@
  * A built-in lock reports its timeouts. A custom lock's timeout shows at the tap, as a connection that closes before the reply.
  */
 
+import { awaitsHandshake } from '../../../history/ignored-handshake.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
+import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 
 const SILENCE =
   "most attempts were not answered in time, by servers without a fault. Run it again with --jobs 1, or raise the lock's timeout";
+const NO_HANDSHAKE = 'the server accepted the connections of all contenders, and never answered them. Run it again';
 const STARVATION = 'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
 
 /** The end of an attempt or a request. */
@@ -74,6 +77,8 @@ export class SilentServers {
   /** Why missing grants between `from` and `to` do not count; undefined if the servers were heard. */
   excuse(from: Nanos, to: Nanos): string | undefined {
     if (this.#run.pauses.starvedTap(from, to)) return STARVATION;
+    const { contenders } = this.#run.begin;
+    if (contenders.length > 0 && contenders.every((name) => awaitsHandshake(processOf(name), from, to, this.#run))) return NO_HANDSHAKE;
     // A lock that hangs after one timeout has no excuse, so the timeouts must go on.
     const halfway = (from + to) / 2;
     const keptTimingOut = wereMostSilent(this.#requests, from, halfway) && wereMostSilent(this.#requests, halfway, to);
