@@ -12,16 +12,18 @@ const inWords = ({ exitCode, causes = [] }: Answer): string => [`exit ${exitCode
 const main = async (names: readonly string[], { parallel }: { parallel: number }): Promise<void> => {
   const cells = choose(CELLS, names, ({ lock, way }) => [lock, way, `${lock}.${way}`]);
   const differences: string[] = [];
+  let made = 0;
   await each(cells, parallel, async (cell) => {
     const [name, start] = [`${cell.lock}.${cell.way}`, performance.now()];
     const folder = join(ROOT, '.redlock-chaos', 'bench', 'classic-bugs', name);
     const { stdout, exitCode } = await invoke({ args: ['test', '--json', ...cell.args], folder, signal: interruption.signal });
     const answer = answerIn(stdout, exitCode, cell);
+    made += 1;
     const agrees = isDeepStrictEqual(answer, cell.expected);
     console.error(`${agrees ? '✓' : '✗'} ${name}, ${Math.round((performance.now() - start) / 1_000)} s: ${inWords(answer)}`);
     if (!agrees) differences.push(`${name}: ${inWords(answer)}; expected ${inWords(cell.expected)}. See ${folder}`);
   });
-  console.log([...differences, `${differences.length} of ${cells.length} cells differ`].join('\n'));
+  console.log([...differences, `${differences.length} of ${made} cells differ`].join('\n'));
   if (differences.length > 0) process.exitCode = 1;
 };
 
