@@ -1,5 +1,6 @@
 /** What a run in local mode may leave behind: its folder, and the servers that belong to it. */
-import { readlinkSync, renameSync, rmSync } from 'node:fs';
+import { readlinkSync, renameSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { dirname, sep } from 'node:path';
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -55,5 +56,6 @@ export const removeFolder = async (folder: string): Promise<void> => {
     throw cause;
   }
   await endServersIn(leaving);
-  rmSync(leaving, { recursive: true, force: true });
+  // A database has thousands of files, and other runs need this thread meanwhile.
+  await rm(leaving, { recursive: true, force: true });
 };

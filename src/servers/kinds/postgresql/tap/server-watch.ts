@@ -47,6 +47,8 @@ export class ServerWatch implements KeyWatch {
     const { admin, locks } = this.#options;
     const client = await newClient(admin, 'redlock-chaos watch');
     this.#client = client;
+    // Each watched row listens to it. Node.js would warn of a leak at eleven.
+    client.setMaxListeners(0);
     try {
       await client.connect();
       await client.query(`set ${LOCK_TIMEOUT}; set synchronous_commit = local`);
