@@ -20,6 +20,8 @@ interface HistoryBuilderOptions {
   readonly allGaps?: true;
   readonly longWork?: true;
   readonly renewed?: true;
+  readonly session?: Millis;
+  readonly application?: Begin['application'];
   readonly hiddenTtl?: Millis;
   readonly reference?: Begin['reference'];
 }
@@ -45,6 +47,8 @@ export class HistoryBuilder {
     allGaps,
     longWork,
     renewed,
+    session,
+    application,
     hiddenTtl,
     reference,
   }: HistoryBuilderOptions = {}) {
@@ -66,6 +70,8 @@ export class HistoryBuilder {
       ...(allGaps && { allGaps }),
       ...(longWork && { longWork }),
       ...(renewed && { renewed }),
+      ...(session && { session }),
+      ...(application && { application }),
       ...(hiddenTtl && { hiddenTtl }),
       nodes,
       expectation,

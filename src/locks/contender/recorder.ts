@@ -5,6 +5,7 @@ import type { Body } from '../../model/event.ts';
 import { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { SHORTEST_GAP } from '../../model/tolerances.ts';
+import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 
 /** A gap begins up to this long before the pause. The judge allows for half of the shortest gap. Each tick wakes the process. */
 const TICK = 0.4 * millis(SHORTEST_GAP);
@@ -74,7 +75,7 @@ export class Recorder implements Disposable {
 
   #tick(): void {
     const now = this.#clock.now();
-    const used = cpu();
+    const used = ownCpuTime();
     const waited = this.#ticks.waited();
     const delay = this.#delayAt(now, waited);
     if (isGap(delay)) {
@@ -95,9 +96,3 @@ export class Recorder implements Disposable {
 }
 
 const isGap = (delay: Nanos): boolean => delay + nanos(TICK) > SHORTEST_GAP;
-
-/** The CPU time of this process. It distinguishes a blocked event loop from a stopped process. */
-const cpu = (): Nanos => {
-  const { user, system } = process.cpuUsage();
-  return (user + system) * 1_000;
-};

@@ -30,6 +30,7 @@ import { beginLineOf } from './begin-line.ts';
 import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
+import { watchOwnPauses } from './own-pauses.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory, type StoryContext } from './run-story.ts';
@@ -133,6 +134,7 @@ export class Conductor implements Disposable {
     });
     watch.onEvent((event) => observer.onEvent(event));
     using _ = watchWallClock(clock, (by) => writer.append({ type: 'clock', by }, clock.now()));
+    using pauses = this.#history.begin.witness === 'work' ? watchOwnPauses(clock, (gap) => writer.append(gap, gap.to)) : undefined;
     const [harness, patience] = [harnessOf(this.#servers), harnessPatience(story.workload.ttl)];
     using __ = watchHarness(
       () => checkPatiently((limit) => cluster.checkHarness(limit), patience, runtime, harness),
@@ -182,6 +184,7 @@ export class Conductor implements Disposable {
     const { jobDuration } = plan.lock.customLock?.traits ?? {};
     if (jobDuration !== undefined) await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
     service?.[Symbol.dispose]();
+    pauses?.[Symbol.dispose]();
     await contenders.finish(STOP_LIMIT + longestHold(story));
     await observer.end();
     const tapLines = await bed.tap.close();

@@ -109,6 +109,12 @@ export class ProgramMeter implements Disposable {
   }
 }
 
+/** The CPU time of this process. It distinguishes a blocked event loop from a stopped process. */
+export const ownCpuTime = (): Nanos => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) * 1_000;
+};
+
 let ownSchedstat: number | undefined;
 
 /** How long this process's main thread has waited for a CPU. It needs `hasProcessorTime`. */

@@ -8,7 +8,7 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
+import { BUSY_DELAY, leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { classOfUnseen } from './inferred-class.ts';
 import { classOfService, excuseOfService, lateHoldOf } from './service-overlaps.ts';
@@ -67,6 +67,10 @@ export const isOfSlowStart = (later: Hold, { readyAt, holds, lock: { session, ea
 export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
   run.begin.application?.isLeaseSeen === true && run.begin.foundLock?.tenure !== 'term' && leaseOf(hold, run) !== undefined;
 
+/** A call that the test read just after a pause of its own may have waited through that pause. */
+const earliestCallOf = ({ enterAt }: Hold, { pauses }: RunState): Nanos =>
+  pauses.of('conductor').find(({ from, to }) => from < enterAt && enterAt < to + BUSY_DELAY)?.from ?? enterAt;
+
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   // A copy that was held up while its rival took over may still be working under its old lock.
@@ -79,8 +83,8 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)
     .some(({ kind }) => effectsOf(kind).losesKeys || effectsOf(kind).movesNodeClock);
-  const mayHaveEnded =
-    session !== undefined && later.enterAt - earlier.enterAt > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
+  const age = later.enterAt - (renews ? earlier.enterAt : earliestCallOf(earlier, run));
+  const mayHaveEnded = session !== undefined && age > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
   if (name !== 'split-brain') return name;
   if (mayHaveEnded) return 'overrun';
   // A copy that entered long after its last reply may have been granted a lease that had ended by then.
