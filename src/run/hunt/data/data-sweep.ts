@@ -225,7 +225,8 @@ export class DataSweep {
     const onStep = (): void => doing(queue.size > 0 ? plural(queue.size, 'more trial') : 'waiting for its last trials');
     const run = async (batch: Batch<DataCase>): Promise<'done'> => {
       // Races are short, and the best of their proofs is chosen at the end.
-      const isWanted = claimUntilFind(batch, (soFar) => batch.taken[0]?.trial.data.fault !== 'race' && hasBrokenData(soFar));
+      const isRace = batch.taken[0]?.trial.data.fault === 'race';
+      const isWanted = isRace ? async (step: string) => batch.claim(step) : claimUntilFind(batch, hasBrokenData);
       const made = await this.#run(batch.planned, { onStep, isWanted, mayBePartial: true });
       batch.close();
       if (made) await this.#conclude(batch, made, queue);
