@@ -1,4 +1,4 @@
-/** A ZooKeeper that is starting may accept a connection, and neither answer nor close it. Its client then waits for its own timeout. */
+/** Detects an ignored handshake: a starting ZooKeeper may accept a connection, and neither answer nor close it. */
 
 import { effectsOf } from '../model/fault-kinds.ts';
 import type { Nanos } from '../model/time.ts';

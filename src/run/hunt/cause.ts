@@ -33,7 +33,7 @@ const shows = (violation: string, { breach, name }: HuntCause): boolean =>
 /** `own`: only failures that the built-in lock of the same kind avoids. `any`: all failures. */
 export type Scope = 'own' | 'any';
 
-/** A run that is under way has these too. */
+/** The fields of a result that are known before its run ends. */
 export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'failure'>;
 
 const failuresIn = ({ verdict, mistakes = [], checks }: RunFindings, scope: Scope): readonly string[] => {

@@ -53,7 +53,7 @@ const PEERLESS_FOR: Millis = 2_000;
 const { now } = clockFrom('0');
 let peerless = { sockets: new Set<string>(), until: 0 };
 
-/** The kernel takes 5 to 50 ms for each table. A socket keeps its peer, so a table is read again only for an unknown socket. */
+/** The kernel takes 5 ms or more for each table. A socket keeps its peer, so a table is read again only for an unknown socket. */
 const findPeers = (sockets: readonly string[]): void => {
   if (now() < peerless.until && sockets.every((socket) => peerOf(socket) ?? peerless.sockets.has(socket))) return;
   for (const table of TABLES)

@@ -1,4 +1,4 @@
-/** The trials of one run. Its story lists all that it could make, and it skips those that another run has taken. */
+/** The trials of one run. Its story lists the compatible trials, and the run skips a trial if another run has taken it. */
 
 import type { Millis } from '../../../model/time.ts';
 import type { PlannedTrial } from './plan-trials.ts';
@@ -31,7 +31,7 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
     return this.#options.waiting.has(trial) && this.#ahead.includes(trial);
   }
 
-  /** Call it when the story reaches a step. @returns whether this run makes it. A step that is no trial is always made. */
+  /** Call it when the story reaches a step. @returns whether to run the step. The warm-up always runs. */
   claim(step: string): boolean {
     const trial = this.planned.find(({ name }) => name === step);
     if (trial && this.canTake(trial)) this.#take(trial);

@@ -221,7 +221,7 @@ export class Sweep {
       seed: `${seed}-s${this.#runs}`,
       signal,
       mayBePartial: true,
-      // A batch is longer than any scenario, so it must not wait behind their starts.
+      // A batch usually outlasts the scenarios, so it starts before them.
       isUrgent: true,
     });
   }

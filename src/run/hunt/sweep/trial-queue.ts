@@ -12,7 +12,7 @@ interface QueueOptions<Trial> {
   readonly processors?: number;
 }
 
-/** These bound a story and its history. */
+/** Limits on the size of a story and of its history. */
 const [MOST_STEPS, LONGEST_BATCH] = [200, 120_000];
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
