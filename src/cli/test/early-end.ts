@@ -7,7 +7,7 @@ import { huntCauseOf, isReported } from '../../run/hunt/cause.ts';
 /** Long work and the probes of a trial provoke a failure, as a fault does. */
 const provokes = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
-export const isFaultless = (story: Story): boolean => !provokes(story) && !story.random && faultsOf(story).length === 0;
+const isFaultless = (story: Story): boolean => !provokes(story) && !story.random && faultsOf(story).length === 0;
 
 export const bugsOf = (result: RunResult) => {
   const { failureClass, mistakes } = scoredRun(result, 0);

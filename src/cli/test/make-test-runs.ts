@@ -4,6 +4,7 @@ import { applicationOf } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
+import { faultsOf } from '../../model/scenario.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { huntProfileOf } from '../../run/hunt/profile.ts';
@@ -14,8 +15,8 @@ import type { PreparedRuns } from '../run/prepare-runs.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Jobs } from '../run-flags.ts';
+import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
-import { isFaultless } from './early-end.ts';
 import type { TestRecord } from './test-record.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
@@ -38,7 +39,8 @@ export const makeTestRuns = async (
   { lock, jobs, retries, record, ...settings }: TestSettings,
   { flags, clock, progress, pool, onInternalError }: CommandContext,
 ): Promise<void> => {
-  const scheduler = new Scheduler(jobs);
+  // A scenario that waits for its start would take the place that the sweep needs next.
+  const scheduler = new Scheduler(jobs, (probe) => measureLoad(probe).then((load) => (pool.testbedStarts.hasQueue ? 'busy' : load)));
   const failure = new AbortController();
   const signal = AbortSignal.any([settings.signal, record.signal, scheduler.signal, failure.signal]);
   const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
@@ -88,7 +90,8 @@ export const makeTestRuns = async (
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   record.expect(cells);
-  const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: isFaultless(cell.plan.story) }));
+  // Stories that inject no fault of their own find most bugs: plain work, long work, and trials.
+  const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: faultsOf(cell.plan.story).length === 0 }));
   // Every trial waits for the sweep's first run, so that starts before the scenarios.
   const parts = [sweep(), pause(0).then(() => scheduler.runAll(tasks))];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));

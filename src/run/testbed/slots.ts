@@ -8,6 +8,10 @@ export class Slots {
     this.#free = atOnce;
   }
 
+  get hasQueue(): boolean {
+    return this.#urgent.length + this.#waiting.length > 0;
+  }
+
   /** Disposing of the result lets the next task go on. An urgent task does not queue behind others. */
   async take(isUrgent = false): Promise<Disposable> {
     if (this.#free > 0) this.#free -= 1;
