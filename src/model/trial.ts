@@ -117,6 +117,10 @@ const THIRD_ROLES: Partial<Record<(typeof PROBES)[number], ThirdRole>> = {
 /** The role that the trial's probe gives the third contender, if any. */
 export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe && THIRD_ROLES[probe];
 
+/** While a waiter has a long fault and the holder stays, a third contender lines up behind it, if the run has one. */
+export const hasSecondWaiter = ({ phase, fault, lasts = 'moment', rival }: Trial): boolean =>
+  phase === 'waiting' && fault !== undefined && lasts !== 'moment' && rival !== 'gone';
+
 /** The askers that the trial directs. */
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),

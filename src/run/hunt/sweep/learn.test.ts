@@ -3,16 +3,17 @@ import { bytesOf, HistoryBuilder } from '../../../history/history-builder.fixtur
 import type { LockPhase } from '../../../model/trial.ts';
 import { learnFrom } from './learn.ts';
 
-/** The reply to a request with a `+` is deferred. */
+/** The reply to a request with a `+` is deferred. A `?` marks a script that the server does not know. */
 const learn = async (phase: LockPhase, conversation: string) => {
   const history = new HistoryBuilder();
   const mark = (what: 'entered-phase' | 'left-phase') => history.line('nemesis', { type: 'milestone', step: phase, what, detail: '' });
   const from = { by: 'c1', node: 'redis-1', connection: 1 };
   mark('entered-phase');
   for (const [index, word] of conversation.split(' ').entries()) {
-    const [id, shape] = [index + 1, word.replace('+', '')];
+    const [id, shape] = [index + 1, word.replace(/^[+?]/, '')];
     history.line('tap', { type: 'request', ...from, id, topic: 'lock', text: shape, shape, keys: [] });
-    history.line('tap', { type: 'reply', ...from, request: id, text: 'OK', ...(word !== shape && { deferred: true }) });
+    const reply = word.startsWith('+') ? ({ deferred: true } as const) : word !== shape && ({ errorKind: 'unknown-script' } as const);
+    history.line('tap', { type: 'reply', ...from, request: id, text: 'OK', ...reply });
   }
   mark('left-phase');
   const { requests, leftOut } = await learnFrom(bytesOf(history.finish()), [{ name: phase, trial: { phase } }], 1_000);
@@ -38,4 +39,8 @@ it('counts the requests beyond the limit of a phase', async () => {
 
 it('keeps the last requests of a start, and counts the earlier ones', async () => {
   expect(await learn('starting', 'A B C D E F G H I J')).toEqual({ shapes: 'C D E F G H I J', leftOut: 2 });
+});
+
+it('plans no fault for the loading of a script, which a warm-up will have done', async () => {
+  expect((await learn('working', 'SET ?EVALSHA LOAD EVALSHA DEL')).shapes).toBe('SET EVALSHA DEL');
 });

@@ -48,6 +48,8 @@ export interface LearnedLock {
   readonly ttl: Millis;
   /** How long servers and contenders took to start. */
   readonly startTime: Millis;
+  /** How long its first trial took, which is about that of a warm-up. */
+  readonly warmUp: Millis;
 }
 
 /** A waiter that polls has no last request. */
@@ -74,6 +76,13 @@ const restOfTransactions = (events: readonly HistoryEvent[], sent: readonly Requ
   return new Set(connections.flatMap((all) => all.filter((one, at) => isStart(one) || (isQueued(one) && isQueued(all[at - 1])))));
 };
 
+/** The requests that follow an unknown script. They come only once, and the fault NOSCRIPT covers them. */
+const scriptLoads = (events: readonly HistoryEvent[], sent: readonly Request[]): ReadonlySet<Request> => {
+  const failed = new Set(events.flatMap((event) => (event.type === 'reply' && event.errorKind === 'unknown-script' ? event.request : [])));
+  const byContender = [...grouped(sent, ({ by }) => by).values()];
+  return new Set(byContender.flatMap((all) => all.filter((_, at) => failed.has(all[at - 1]?.id ?? -1))));
+};
+
 const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['what']): number =>
   events.findIndex((event) => event.type === 'milestone' && event.step === step && event.what === what);
 
@@ -94,9 +103,9 @@ const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningSt
     if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) sent.push({ ...acquire, topic: 'lock' });
   }
   // In the other phases a trap finds its request by counting, so none can be left out.
-  const rest = phase === 'working' ? restOfTransactions(events, sent) : undefined;
+  const rest = new Set(phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : []);
   const isToFirstServer = ({ node }: Request): boolean => begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
-  return sent.filter((request) => isToFirstServer(request) && !rest?.has(request));
+  return sent.filter((request) => isToFirstServer(request) && !rest.has(request));
 };
 
 /** A request that follows the same request as before is a repetition. Bursts all look alike, so each counts. */
@@ -172,6 +181,11 @@ const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep
 const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined): Millis =>
   millis(events.find(({ type }) => type === 'milestone' || (type === 'enter' && begin?.application))?.at ?? 0);
 
+const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
+  const [from, to] = (['triggered', 'settled'] as const).map((what) => events[lineOf(events, step, what)]?.at);
+  return from === undefined || to === undefined ? 0 : millis(to - from);
+};
+
 /** Only the contender of a service records a discovery. */
 const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
   begin?.topology === 'sentinel' &&
@@ -186,12 +200,9 @@ export const learnFrom = async (history: HistorySource, steps: readonly Learning
   const roles = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofRole) => learnRole(events, ofRole, begin));
   const requests = roles.flatMap((role) => role.requests);
   const first = steps.flatMap((step) => (step.isCold ? requestsIn(events, step, begin) : [])).filter(({ topic }) => topic === 'lock');
-  const failed = new Set(
-    events.flatMap((event) => (event.type === 'reply' && event.errorKind === 'unknown-script' ? [event.request] : [])),
-  );
-  // The fault NOSCRIPT covers the loading of a script.
-  const isUsual = ({ shape }: Request, index: number): boolean =>
-    failed.has(first[index - 1]?.id ?? -1) || requests.some((later) => later.phase === 'acquiring' && later.shape === shape);
+  const loads = scriptLoads(events, first);
+  const isUsual = (request: Request): boolean =>
+    loads.has(request) || requests.some(({ phase, shape }) => phase === 'acquiring' && shape === request.shape);
   const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     requests,
@@ -202,6 +213,7 @@ export const learnFrom = async (history: HistorySource, steps: readonly Learning
     listens: roles.some(({ listens }) => listens),
     ttl: lease ?? ttl,
     startTime: startTimeIn(events, begin),
+    warmUp: lengthOf(events, warm[0]?.name),
     usesOneRedis: usesOneRedis(events, begin),
   };
 };

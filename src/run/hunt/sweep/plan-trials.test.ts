@@ -6,7 +6,7 @@ import { mistakesIn } from '../../planning/scenario-file/check-scenario.ts';
 import { huntProfileOf } from '../profile.ts';
 import { planStory } from '../story-runner.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
-import { furtherTrials, singleFaults } from './plan-trials.ts';
+import { furtherTrials, type PlannedTrial, singleFaults } from './plan-trials.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { storyOfTrials } from './trial-story.ts';
 
@@ -26,6 +26,7 @@ const LEARNED: LearnedLock = {
   listens: false,
   ttl: 1_000,
   startTime: 1_000,
+  warmUp: 500,
 };
 
 const lockOf = (name: string) => findByName('lock', name, LOCKS);
@@ -117,13 +118,27 @@ describe('the trials of a sweep', () => {
   );
 });
 
-it('lets no probe of health follow a fault, and no plain takeover a faulted one', () => {
-  const queue = new TrialQueue(singleFaults({ ...LEARNED, renews: true }, huntProfileOf(lockOf('single'), undefined)), {
+const batchesOf = (profile = huntProfileOf(lockOf('etcd'), undefined)) => {
+  const queue = new TrialQueue(singleFaults({ ...LEARNED, renews: true, ttl: profile.ttl }, profile), {
     timeOf: () => 1,
     startTime: 1_000,
   });
-  const kinds: string[][] = [];
-  for (let batch = queue.open(); batch; batch = queue.open())
-    kinds.push([...new Set(batch.planned.map(({ trial: { probe, fault } }) => `${probe} ${fault ? 'faulted' : 'plain'}`))]);
-  expect(kinds).toEqual(expect.arrayContaining([['health plain'], ['takeover plain'], ['takeover faulted']]));
+  const batches = [];
+  for (let batch = queue.open(); batch; batch = queue.open()) batches.push(batch.planned);
+  return batches;
+};
+
+it('lets no probe of health follow a kill, and no probe a fault', () => {
+  const letterOf = ({ trial: { probe, fault } }: PlannedTrial) => (probe ? (fault ? 'F' : probe[0]) : '.');
+  const orders = batchesOf().map((trials) => trials.map(letterOf).join(''));
+  expect(orders.filter((order) => !/^(?:n|(?:h*t*|F)\.*)$/.test(order))).toEqual([]);
+  expect(orders).toContainEqual(expect.stringMatching(/^hhttt\.+$/));
+});
+
+it('starts a third contender of a queue only for the trials that use it', () => {
+  const profile = huntProfileOf(lockOf('etcd'), undefined);
+  const batches = batchesOf(profile);
+  const contendersOf = (trials: readonly PlannedTrial[]) => storyOfTrials(trials, profile, true).workload.contenders;
+  const withWaiters = batches.filter((trials) => trials.some(({ name }) => name === 'waiting-1-late-request-lease'));
+  expect([contendersOf(batches[0] ?? []), withWaiters.map(contendersOf)]).toEqual([2, [3]]);
 });

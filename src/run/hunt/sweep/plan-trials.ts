@@ -6,7 +6,18 @@ import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
-import { type LockPhase, longerThan, type RequestFault, RIVAL, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
+import {
+  hasSecondWaiter,
+  type LockPhase,
+  longerThan,
+  type RequestFault,
+  RIVAL,
+  THIRD,
+  type Trial,
+  thirdRoleOf,
+  VICTIM,
+  victimOf,
+} from '../../../model/trial.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { isServerError } from '../../faults/at-request.ts';
 import type { HuntProfile } from '../profile.ts';
@@ -20,9 +31,9 @@ export interface PlannedTrial {
   readonly trial: Trial;
   /** The lease that it needs, if the usual one is too short. */
   readonly ttl?: Millis;
-  /** It changes the servers or takes long, so no other trial shares its run. */
+  /** It changes the servers or the roles of the contenders, so no other trial shares its run. */
   readonly isAlone?: true;
-  /** It shares a run only with trials of the same series. */
+  /** It needs fresh processes or a further contender, so only trials of its series precede it in a run. Plain trials, which have no series, may follow. */
   readonly series?: string;
   /** It is the first use of the lock on its servers, so nothing warms up before it. */
   readonly isCold?: true;
@@ -157,6 +168,9 @@ const planned = (trial: Trial, more: Omit<PlannedTrial, 'name' | 'trial'> = {}, 
   ...more,
 });
 
+/** No trial precedes it in its run. */
+const opening = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial => planned(trial, { ...more, series: nameOf(trial, 0) });
+
 /** A waiter that has missed its notification may sleep for a lease. That shows only if the lease is long. */
 const LISTENERS_TTL: Millis = 4_000;
 /** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
@@ -188,10 +202,12 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
         // A writer meets a reader. If it loses its lock, it also meets the next writer.
         const casts = victim === undefined ? [{}] : [{ victim }, ...(fault.lasts === 'lease' ? [{ victim, against: THIRD }] : [])];
         const aims = nodeChoices(variant, profile).flatMap((nodes) => casts.map((cast) => ({ ...nodes, ...cast })));
+        const needs = {
+          ...(needsLongLease && { ttl: LISTENERS_TTL }),
+          ...(profile.queues && hasSecondWaiter({ phase, ...fault }) && { series: 'second waiter' }),
+        };
         return aims.flatMap((aim) =>
-          Array.from({ length: repeats }, (_, repeat) =>
-            planned({ phase, ...which, ...aim, ...fault }, needsLongLease ? { ttl: LISTENERS_TTL } : {}, repeat),
-          ),
+          Array.from({ length: repeats }, (_, repeat) => planned({ phase, ...which, ...aim, ...fault }, needs, repeat)),
         );
       }),
   );
@@ -206,7 +222,7 @@ const LONGEST_HOLD: Millis = 70_000;
 
 const longHold = (lock: LearnedLock, { ownWork }: HuntProfile, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] =>
   ownWork === undefined && lock.renews
-    ? [planned({ phase: 'holding', ...links, lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD) }, { isAlone: true })]
+    ? [opening({ phase: 'holding', ...links, lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD) })]
     : [];
 
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
@@ -214,7 +230,7 @@ const longWait = (lasts: Millis, lock: LearnedLock, profile: HuntProfile, links:
   const { mayChangeTtl, ownWork, hasPhases } = profile;
   const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
   if (!hasPhases || !(outlasts || (mayChangeTtl && ownWork === undefined))) return [];
-  return [planned({ phase: 'waiting', ...links, lasts }, { isAlone: true, ...(!outlasts && { ttl: 2 * lasts }) })];
+  return [opening({ phase: 'waiting', ...links, lasts }, outlasts ? {} : { ttl: 2 * lasts })];
 };
 
 /** There are few, and they are short, so they come early. */
@@ -226,9 +242,12 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
 /** A holder that does not renew must stay inside while another name is used. */
 const NAMES_TTL: Millis = 5_000;
 
-/** A probe must meet processes that no earlier fault has changed. A takeover restarts its holder, so another may follow it. */
+/**
+ * A probe must meet processes that no earlier fault has changed. A takeover restarts its holder, so another may follow it. Health is judged only
+ * before the first kill, so those probes lead their series.
+ */
 const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
-  trial.fault ? { isAlone: true } : { series: `${victimOf(trial)} ${trial.probe}` };
+  thirdRoleOf(trial) ? { isAlone: true } : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
 
 /** Work that is due once in each period changes hands only with its period. */
 const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: HuntProfile): PlannedTrial[] => {
@@ -240,20 +259,20 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
     { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
   ];
   const ofRenewal: Trial[] = [
-    ...ofHolder,
     { phase: 'waiting', probe: 'health' },
+    ...ofHolder,
     { phase: 'waiting', probe: 'takeover' },
     { phase: 'releasing', request: 1, fault: 'close-after', probe: 'takeover' },
     ...(contract?.readWrite
-      ? [...ofHolder, { phase: 'holding', probe: 'health' } as const].map((trial) => ({ ...trial, victim: RIVAL }))
+      ? [{ phase: 'holding', probe: 'health' } as const, ...ofHolder].map((trial) => ({ ...trial, victim: RIVAL }))
       : []),
   ];
   return [
     plan({ phase: 'holding', probe: 'health' }),
     plan({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
     ...(contract?.readWrite && lock.renews ? [plan({ phase: 'holding', probe: 'readers' })] : []),
-    ...(lock.expires ? [plan({ phase: 'acquiring', probe: 'takeover' })] : []),
     ...(lock.renews && lock.expires ? ofRenewal.map((trial) => plan(trial)) : []),
+    ...(lock.expires ? [plan({ phase: 'acquiring', probe: 'takeover' })] : []),
   ];
 };
 
@@ -261,9 +280,10 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
 const outages = (lock: LearnedLock, { ownWork, topology }: HuntProfile): PlannedTrial[] => {
   const kinds = can(topology, 'consensus') || clientsOf(topology)?.sessions ? (['refuse', 'kill'] as const) : (['refuse'] as const);
   if (ownWork !== undefined || !lock.renews) return [];
-  return kinds.map((kind) =>
-    planned({ phase: 'waiting', fault: { kind, nodes: 'all' }, lasts: longerThan(lock.ttl, 2) }, { isAlone: true }),
-  );
+  return kinds.map((kind) => {
+    const trial: Trial = { phase: 'waiting', fault: { kind, nodes: 'all' }, lasts: longerThan(lock.ttl, 2) };
+    return kind === 'kill' ? planned(trial, { isAlone: true }) : opening(trial);
+  });
 };
 
 /** After a pause, a holder's own timer may stop it before its next heartbeat. If PostgreSQL's clock ends the lease, only that heartbeat can tell it. */
@@ -309,7 +329,6 @@ const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
 };
 
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
-  const probed = probes(lock, profile);
   const likeliestAt = (isWanted: (request: LearnedRequest) => boolean): PlannedTrial[] =>
     atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
@@ -317,15 +336,13 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...longWait(16_000, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
     ...earlyExpiry(lock, profile),
-    // Each probe takes several leases, so only those of a holder come before the faults.
-    ...probed.filter(({ trial }) => trial.phase === 'holding'),
+    ...probes(lock, profile),
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
     ...(profile.hasPhases ? stops : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     ...likeliestAt(({ effects }) => effects.size > 0),
     ...likeliestAt(({ effects }) => effects.size === 0),
     ...atEachRequest(OTHER_FAULTS, lock, profile),
-    ...probed.filter(({ trial }) => trial.phase !== 'holding'),
     ...outages(lock, profile),
     ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
     ...firstRequests(lock, profile),

@@ -122,7 +122,7 @@ export class Sweep {
   async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
     const { admit, signal, clock, onProgress, onInternalError } = this.#options;
     const open = trials.filter((trial) => !this.#isDone(trial));
-    const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime });
+    const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime, warmUp: lock.warmUp });
     const began = clock.now();
     const run = (batch: Batch, runsAtOnce: () => number) =>
       this.#try(stage, batch, queue, () => {

@@ -60,3 +60,21 @@ it('repeats a failed trial twice', () => {
   }
   expect(tries).toBe(3);
 });
+
+it('lets a run go on with plain trials of its lease after a series, and never the other way round', () => {
+  const [plain, probe, otherLease] = [{}, { series: 'probes' }, { ttl: 9 }];
+  const queue = queueOf(
+    trialsOf(6, (index) => [plain, plain, probe, probe, plain, otherLease][index] ?? {}),
+    60_000,
+  );
+  expect(openAll(queue).map(({ planned }) => names(planned).join(' '))).toEqual(['t0 t1 t4', 't2 t3 t1 t4', 't5']);
+});
+
+it('counts the runs that series will bring, and the warm-up of another one', () => {
+  const plainRuns = (series: number, warmUp: number) => {
+    const trials = trialsOf(60, (index) => (index < series ? { series: `s${index}` } : {}));
+    return openAll(new TrialQueue(trials, { timeOf: () => 2_000, startTime: 1_000, warmUp, processors: 2 })).length - series;
+  };
+  expect(plainRuns(5, 0)).toBeLessThanOrEqual(plainRuns(0, 0) - 4);
+  expect(plainRuns(0, 10_000)).toBeLessThan(plainRuns(0, 0));
+});

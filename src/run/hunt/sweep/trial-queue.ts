@@ -9,6 +9,8 @@ interface QueueOptions<Trial> {
   readonly timeOf: (trial: Trial) => Millis;
   /** How long a run takes to start. */
   readonly startTime: Millis;
+  /** How long it then waits before its first trial. */
+  readonly warmUp?: Millis;
   readonly processors?: number;
 }
 
@@ -16,18 +18,26 @@ interface QueueOptions<Trial> {
 const [MOST_STEPS, LONGEST_BATCH] = [200, 120_000];
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
+/** A run starts its servers and its programs side by side, and so keeps about this many processors busy. */
+const STARTING_PROCESSORS = 2;
 
 /** Waiting trials that can share a run. */
 interface Group<Trial> {
   readonly trials: readonly [Trial, ...Trial[]];
-  /** The runs that are working on them. */
+  /** The runs that work on them, now or after a series. */
   readonly runs: number;
   /** How much sooner they would be done with one more. */
   readonly gain: Millis;
 }
 
+const isPlain = ({ isAlone, series }: PlannedTrial): boolean => !isAlone && series === undefined;
+
 const canShare = (one: PlannedTrial, other: PlannedTrial): boolean =>
   !one.isAlone && !other.isAlone && one.ttl === other.ttl && one.series === other.series;
+
+/** A run that has finished a series goes on with plain trials. */
+const canFollow = (first: PlannedTrial, later: PlannedTrial): boolean =>
+  first.series !== undefined && !first.isAlone && isPlain(later) && first.ttl === later.ttl;
 
 export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   readonly #options: QueueOptions<Trial>;
@@ -62,14 +72,15 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
 
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
-    const groups = this.#groupsInNeed();
-    // A trial that needs its own run gains little time, and may find a bug. Such trials get every second start.
-    const unserved = this.#batches.length % 2 === 1 ? groups.find(({ runs }) => runs === 0) : undefined;
-    const group = unserved ?? groups.toSorted((one, other) => other.gain - one.gain)[0];
+    const groups = this.#groupsInNeed().toSorted((one, other) => other.gain - one.gain);
+    // Plain trials find most bugs, and the others take longest. So they get the starts in turn.
+    const isTurnOfPlain = this.#batches.length % 2 === 0;
+    const group = groups.find(({ trials: [first], runs }) => (isTurnOfPlain ? isPlain(first) : runs === 0)) ?? groups[0];
     if (!group) return undefined;
     const [first, ...rest] = group.trials;
+    const followers = this.#trials.filter((trial) => this.#waiting.has(trial) && canFollow(first, trial));
     const { timeOf } = this.#options;
-    const batch = new Batch([first, ...rest.slice(0, MOST_STEPS)], {
+    const batch = new Batch([first, ...[...rest, ...followers].slice(0, MOST_STEPS)], {
       waiting: this.#waiting,
       timeOf,
       longest: LONGEST_BATCH,
@@ -107,21 +118,27 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return this.#timeOf([...this.#waiting]) / Math.max(1, runsAtOnce) + this.#options.startTime;
   }
 
-  /** A start keeps one processor busy, which delays everything else. */
+  /** A start delays everything else, so it must gain more than that. */
   #groupsInNeed(): Group<Trial>[] {
-    const { startTime, processors = availableParallelism() } = this.#options;
+    const { startTime, warmUp = 0, processors = availableParallelism() } = this.#options;
     const groups: [Trial, ...Trial[]][] = [];
     for (const trial of this.#trials.filter((one) => this.#waiting.has(one))) {
       const group = groups.find(([first]) => canShare(first, trial));
       if (group) group.push(trial);
       else groups.push([trial]);
     }
+    const batchesOn = ([first]: (typeof groups)[number]) => this.#batches.filter((batch) => batch.canTake(first));
     return groups
       .map((trials) => {
-        const [runs, work] = [this.#batches.filter((batch) => batch.canTake(trials[0])).length, this.#timeOf(trials)];
-        return { trials, runs, gain: runs === 0 ? work : work / runs - (work + startTime) / (runs + 1) };
+        const batches = batchesOn(trials);
+        if (batches.length === 0) return { trials, runs: 0, gain: this.#timeOf(trials) };
+        // A series that has no run yet will bring one, and its own work.
+        const leaders = groups.filter(([first]) => canFollow(first, trials[0]));
+        const runs = batches.length + leaders.filter((leader) => batchesOn(leader).length === 0).length;
+        const work = this.#timeOf([...trials, ...leaders.flat(), ...batches.flatMap(({ taken }) => taken.slice(-1))]);
+        return { trials, runs, gain: work / runs - (work + startTime + warmUp) / (runs + 1) };
       })
-      .filter(({ runs, gain }) => runs === 0 || gain > startTime / processors);
+      .filter(({ runs, gain }) => runs === 0 || gain > (startTime * STARTING_PROCESSORS) / processors);
   }
 
   #timeOf(trials: readonly Trial[]): Millis {

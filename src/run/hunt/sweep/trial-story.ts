@@ -1,10 +1,11 @@
 /** Turns trials into a story. They run one after the other on the same servers and processes. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
-import { castOf, type LockPhase, RIVAL, THIRD, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
+import { castOf, hasSecondWaiter, type LockPhase, RIVAL, THIRD, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
 import { RELEASE_TRIAL } from '../../planning/kept-lock.ts';
 import type { HuntProfile } from '../profile.ts';
 import type { PlannedTrial } from './plan-trials.ts';
@@ -28,6 +29,8 @@ export const topologyFor = (trials: readonly PlannedTrial[], { topology, tapTopo
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
 export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
   const { topology, voters, queues, ownWork, isApplication, isLockFound } = profile;
+  const needsThird = ({ trial }: PlannedTrial): boolean =>
+    castOf(trial).includes(THIRD) || (queues && (ownWork !== undefined || hasSecondWaiter(trial)));
   const needsThirdCopy = isApplication && (!isLockFound || can(topology, 'queues'));
   const ttl = trials[0]?.ttl ?? profile.ttl;
   const [third] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
@@ -36,7 +39,7 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
     ...(third && { [THIRD]: { [third.field]: true } }),
   };
   const cast = {
-    contenders: queues || needsThirdCopy || trials.some(({ trial }) => castOf(trial).includes(THIRD)) ? 3 : 2,
+    contenders: needsThirdCopy || trials.some(needsThird) ? 3 : 2,
     ...(Object.keys(roles).length > 0 && { roles }),
   };
   // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
@@ -45,7 +48,8 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
     trial: { phase: ownWork === undefined ? (renews ? 'holding' : 'acquiring') : 'working' },
   };
   const isCold = trials[0]?.isCold;
-  const steps = (profile.keepsLock || isCold ? trials : [warmUp, ...trials]).map(
+  const beginsAlike = isDeepStrictEqual(trials[0]?.trial, warmUp.trial);
+  const steps = (profile.keepsLock || isCold || beginsAlike ? trials : [warmUp, ...trials]).map(
     ({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }),
   );
   return {

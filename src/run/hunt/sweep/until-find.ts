@@ -8,7 +8,7 @@ import type { StoryRun } from '../story-runner.ts';
 import type { Batch } from './batch.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 
-const SHORTEST_INTERVAL: Nanos = nanos(6_000);
+const SHORTEST_INTERVAL: Nanos = nanos(4_000);
 
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
@@ -19,7 +19,7 @@ export const claimUntilFind = <Trial extends PlannedTrial>(
   return async (step, history) => {
     if (now() >= nextCheck && batch.planned.some((trial) => trial.name === step && batch.canTake(trial))) {
       // Each check reads the whole history.
-      nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 2);
+      nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
       if (hasFind(judgedOutcome(await checkHistory(history)))) batch.close();
     }
     return batch.claim(step);

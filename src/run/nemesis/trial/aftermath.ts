@@ -124,18 +124,18 @@ export class Aftermath {
       await this.drain();
     }
     await this.take(victim);
-    await this.#workLong(victim, rival);
+    await this.#workLong(victim, rival, trial);
     await this.drain();
   }
 
-  /** The victim works for as long as its lock allows, while the rival asks. */
-  async #workLong(victim: string, rival: string): Promise<void> {
+  /** The victim works while the rival asks. It stays for a renewal, unless the trial has only played another phase. */
+  async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;
     const renewals = cast.count('renewals', victim);
     const hasRenewed = (): boolean => cast.count('renewals', victim) > renewals;
     await cast.ask(rival);
     const isOver = (): boolean => !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
-    if (this.renews) await cast.until(isOver, 1.2 * this.#ttl);
+    if (this.renews && (phase === 'holding' || (fault ?? lasts) !== undefined)) await cast.until(isOver, 1.2 * this.#ttl);
     await pause(SENT, this.#signal);
   }
 }

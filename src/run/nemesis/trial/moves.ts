@@ -5,7 +5,7 @@ import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
 import { CLOCK_ERROR, leastRemaining, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
-import { rivalOf, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
+import { hasSecondWaiter, rivalOf, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
 import { type Aftermath, SENT, type Setting, START_LIMIT } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
@@ -122,11 +122,11 @@ export const directedMoves = (stage: TrialStage): Moves => {
     },
 
     async duringFault(trial) {
-      const { phase, lasts = 'moment', rival } = trial;
+      const { lasts = 'moment' } = trial;
       if (trial.race) return race(trial);
       if (lasts === 'moment') return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
       const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
-      const holderStays = phase === 'waiting' && canStay && rival !== 'gone';
+      const holderStays = canStay && hasSecondWaiter(trial);
       if (!holderStays) await cast.leave(rivalOf(trial));
       else if (names.includes(THIRD)) await cast.ask(THIRD);
       if (lasts === 'timeouts') await endCall(trial);
