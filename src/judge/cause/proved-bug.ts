@@ -6,6 +6,7 @@ import { processOf } from '../../model/life.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isLasting } from '../checkers/hold-findings.ts';
 import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
+import { earliestGrantOf } from '../checkers/overlap/earliest-grant.ts';
 import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
 import { type Cause, type DiagnosedOverlap, isDiagnosed, reconnectionIn } from './cause.ts';
 import { disturbancesBefore, disturbancesOf } from './disturbances.ts';
@@ -37,7 +38,7 @@ const hasExpired = (cause: Cause): boolean =>
 const mayHaveOutlivedLease = ({ class: name, overlap: { earlier, later } }: DiagnosedOverlap, { run }: Facts): boolean =>
   run.begin.application !== undefined &&
   name === 'overrun' &&
-  (mayHaveExpired(later.enterAt - earlier.enterAt, run.lock.session ?? NEVER) || holdUpsOf(earlier, later, run).length > 0);
+  (mayHaveExpired(later.enterAt - earliestGrantOf(earlier, run), run.lock.session ?? NEVER) || holdUpsOf(earlier, later, run).length > 0);
 
 /** Lost updates, bad fencing tokens and work that is done twice need a lock that has ended, as an overlap does. */
 const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Facts): boolean => {

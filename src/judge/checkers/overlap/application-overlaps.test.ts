@@ -6,17 +6,50 @@ import type { Begin } from '../../../model/event.ts';
 import { nanos } from '../../../model/time.ts';
 import { classOfApplication } from './application-overlaps.ts';
 
+const application = (): HistoryBuilder =>
+  new HistoryBuilder({ work: true, ttl: null, witness: 'work', session: 5_000, application: { interval: 500 } });
+
+/** The class of the overlap, if these copies now enter one right after the other. */
+const classOfEntries = (story: HistoryBuilder, copies: readonly string[]): string => {
+  for (const [index, copy] of copies.entries()) story.line(`${copy}/1`, { type: 'enter', op: 10 + index, key: 'job' });
+  const run = new RunState(story.events[0] as Begin);
+  for (const [index, event] of story.events.entries()) run.observe(event, index + 1);
+  return classOfApplication(...(run.holds.all.slice(-2) as [Hold, Hold]), run);
+};
+
 it.each([
-  ['a pause of the test outlasted the lease', 0, 10_000, 'overrun'],
-  ['the pause was short', 8_800, 10_000, 'split-brain'],
-  ['the pause was long ago', 0, 6_000, 'split-brain'],
-])('classifies two calls that are read together if %s', (_, from, to, expected) => {
-  const { events } = new HistoryBuilder({ work: true, ttl: null, witness: 'work', session: 5_000, application: { interval: 500 } })
+  ['a pause of the test outlasted the lease', 'conductor', 0, 10_000, 'undetermined'],
+  ['the pause was short', 'conductor', 8_800, 10_000, 'split-brain'],
+  ['the pause was long ago', 'conductor', 0, 6_000, 'split-brain'],
+  ['the first copy was paused for a lease', 'c1', 4_000, 10_000, 'undetermined'],
+  ['the second copy was paused for a lease', 'c2', 4_000, 10_000, 'undetermined'],
+])('classifies two calls that are read together if %s', (_, paused, from, to, expected) => {
+  const story = application()
     .wait(10_000)
-    .line('conductor', { type: 'gap', from: nanos(from), to: nanos(to), cpu: 0 })
-    .line('c1/1', { type: 'enter', op: 1, key: 'job' })
-    .line('c2/1', { type: 'enter', op: 2, key: 'job' });
-  const run = new RunState(events[0] as Begin);
-  for (const [index, event] of events.entries()) run.observe(event, index + 1);
-  expect(classOfApplication(...(run.holds.all as [Hold, Hold]), run)).toBe(expected);
+    .line(paused, { type: 'gap', from: nanos(from), to: nanos(to), cpu: 0 });
+  expect(classOfEntries(story, ['c1', 'c2'])).toBe(expected);
+});
+
+const ofC1 = (fault: string) => ({ fault, targets: ['c1>redis-1'] });
+
+it.each([
+  ['c1', 'c2', 6_000, 'undetermined'],
+  ['c2', 'c1', 6_000, 'undetermined'],
+  ['c1', 'c2', 250, 'split-brain'],
+  ['c2', 'c3', 6_000, 'split-brain'],
+])('classifies entries of %s and %s after a reply to c1 was held back for %i ms', (first, second, length, expected) => {
+  const fault = ofC1('late-reply');
+  const story = application().fault('late', 'inject', fault).fault('late', 'proved', fault).wait(length).fault('late', 'healed', fault);
+  expect(classOfEntries(story, [first, second])).toBe(expected);
+});
+
+it.each([
+  ['no request', false, 'split-brain'],
+  ['a request', true, 'undetermined'],
+])('classifies the next entry of a holder that was cut off with %s waiting in the server', (_, isWaiting, expected) => {
+  const [story, fault] = [application().line('c1/1', { type: 'enter', op: 1, key: 'job' }), ofC1('cut')];
+  if (isWaiting)
+    story.line('tap', { type: 'request', by: 'c1', node: 'redis-1', connection: 1, id: 1, topic: 'other', text: 'BRPOP', shape: 'BRPOP' });
+  story.fault('cut', 'inject', fault).fault('cut', 'proved', fault).line('c1/1', { type: 'exit', op: 1, key: 'job' });
+  expect(classOfEntries(story.wait(6_000).fault('cut', 'healed', fault), ['c2', 'c1'])).toBe(expected);
 });

@@ -8,8 +8,9 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { BUSY_DELAY, leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
+import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
+import { earliestGrantOf } from './earliest-grant.ts';
 import { classOfUnseen } from './inferred-class.ts';
 import { classOfService, excuseOfService, lateHoldOf } from './service-overlaps.ts';
 
@@ -67,15 +68,10 @@ export const isOfSlowStart = (later: Hold, { readyAt, holds, lock: { session, ea
 export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
   run.begin.application?.isLeaseSeen === true && run.begin.foundLock?.tenure !== 'term' && leaseOf(hold, run) !== undefined;
 
-/** A call that the test read just after a pause of its own may have waited through that pause. */
-const earliestCallOf = ({ enterAt }: Hold, { pauses }: RunState): Nanos =>
-  pauses.of('conductor').find(({ from, to }) => from < enterAt && enterAt < to + BUSY_DELAY)?.from ?? enterAt;
-
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
-  // A copy that was held up while its rival took over may still be working under its old lock.
-  if (isOfSlowStart(later, run) || holdUpsAt(later, earlier.enterAt, run).length > 0) return 'overrun';
-  if (followsLongWork(later, run) || [earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
+  if (isOfSlowStart(later, run) || followsLongWork(later, run)) return 'overrun';
+  if ([earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
   const name = classOfUnseen(earlier, later, run);
   // One experiment has shown that the lease is renewed, which does not prove that it always is. A lease that is not renewed counts from the claim of
   // the job, which may come long before its call. A fault that takes locks away is the likelier cause within the stay that stories allow.
@@ -83,13 +79,9 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)
     .some(({ kind }) => effectsOf(kind).losesKeys || effectsOf(kind).movesNodeClock);
-  const age = later.enterAt - (renews ? earlier.enterAt : earliestCallOf(earlier, run));
+  const age = later.enterAt - earliestGrantOf(earlier, run);
   const mayHaveEnded = session !== undefined && age > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
-  if (name !== 'split-brain') return name;
-  if (mayHaveEnded) return 'overrun';
-  // A copy that entered long after its last reply may have been granted a lease that had ended by then.
-  const mayBeLate = (hold: Hold): boolean => later.enterAt - (run.answeredBefore.get(hold) ?? hold.enterAt) > earliestExpiry;
-  return session !== undefined && [earlier, later].some(mayBeLate) ? 'undetermined' : name;
+  return name === 'split-brain' && mayHaveEnded ? 'overrun' : name;
 };
 
 /** Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy up, are what the scenario tests. */

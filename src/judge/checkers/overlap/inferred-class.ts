@@ -7,8 +7,9 @@ import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { BUSY_DELAY, leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
+import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
+import { earliestGrantOf } from './earliest-grant.ts';
 
 /**
  * Most self-driven programs renew their lease at half time. So it ends during a pause or fault of about that length, or if it is not renewed.
@@ -40,21 +41,10 @@ const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
 /** `timeout` was learnt from the next holder, who may ask seldom. The real lease is taken to be at least half as long. */
 export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean => age > leastRemaining(timeout);
 
-/** The tap held this contender's traffic back for most of a lease, until just before its entry. Its grant may be older than that. */
-const mayBeLateGrant = ({ contender, enterAt }: Hold, timeout: Nanos, run: RunState): boolean =>
-  faultsHoldingUp(processOf(contender), run).some(
-    ({ kind, injectAt, healAt }) =>
-      effectsOf(kind).atRequest &&
-      effectsOf(kind).cutsLinks &&
-      healAt <= enterAt &&
-      enterAt - healAt < BUSY_DELAY &&
-      mayHaveExpired(healAt - injectAt, timeout),
-  );
-
 /** On unknown servers, the lock may have ended if its holder was held up, or worked for long without renewing it. */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
-  const [earlierCopy, laterCopy] = [processOf(earlier.contender), processOf(later.contender)];
+  const earlierCopy = processOf(earlier.contender);
   const inside = [earlier.enterAt, later.enterAt] as const;
   const faults = faultsHoldingUp(earlierCopy, run);
   // Without a known lease, any fault may have ended the holder's connection, except for a slow network.
@@ -63,11 +53,9 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     ? longestOf([...faults, ...serverFreezes(run)], ...inside) > renewalInterval(timeout)
     : longestOf(disconnecting, ...inside) > 0;
   if (isHeldUp) return 'overrun';
-  // The later one may have been granted the lock first, and have been paused before it entered.
-  const paused = Math.max(
-    run.pauses.longest(earlierCopy, ...inside),
-    run.pauses.longest(laterCopy, later.enterAt - timeout, later.enterAt),
-  );
-  if (paused > renewalInterval(timeout) || mayBeLateGrant(later, timeout, run)) return 'undetermined';
-  return !renews && later.enterAt - earlier.enterAt > earliestExpiry ? 'overrun' : 'split-brain';
+  if (run.pauses.longest(earlierCopy, ...inside) > renewalInterval(timeout)) return 'undetermined';
+  if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';
+  // Either holder may have entered on an old grant. One that renews does so from its entry on.
+  const mayBeStale = (hold: Hold): boolean => (renews ? hold : later).enterAt - earliestGrantOf(hold, run) > earliestExpiry;
+  return [earlier, later].some(mayBeStale) ? 'undetermined' : 'split-brain';
 };
