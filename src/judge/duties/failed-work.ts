@@ -36,11 +36,15 @@ const keptEntry = (failure: WorkFailure, run: RunState): Pick<Accusation, 'text'
   };
 };
 
-/** Without a watch, the test kills the copy in the end. If that lets a rival in, the copy had the lock. */
+/**
+ * Without a watch, the test kills the copy in the end. If that lets a rival in, the copy had the lock. But one that has worked again may have
+ * released it and won it back each time, since its timer fires first.
+ */
 const keptUntilKilled = (failure: WorkFailure, { turns, work }: RunState): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { copy, at } = failure;
   const [kill, next] = [turns.deaths.find((death) => death.contender === copy && death.at > at), work.successorOf(failure)];
   if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) return undefined;
+  if (work.pieces.some(({ key, began }) => key === next.key && began.at > at && began.at < kill.at)) return undefined;
   return {
     text: `The work of ${copy} failed. No other copy entered for ${span(at, kill.at)}, until the test killed ${copy}.`,
     proof: [
