@@ -82,13 +82,13 @@ export class TestRecord {
   }
 
   /** A find becomes a run like the others, under the question that its fault asks. */
-  addFind({ story, result, isShrunk, isCutShort }: Find): void {
+  addFind({ story, result, isCutShort }: Find): void {
     if (isCutShort && isSpoiled(result)) {
       this.#spoiledFinds += 1;
       return;
     }
     const step = story.steps.at(-1);
-    const asked = isShrunk && step && 'trial' in step && askedByTrial(step.trial);
+    const asked = step && 'trial' in step && askedByTrial(step.trial);
     this.#addFind({ ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) });
   }
 

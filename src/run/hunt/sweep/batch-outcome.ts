@@ -40,7 +40,9 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
   /** How often each trial began its phase. It begins again, at an earlier request, if its own does not come. */
   const starts = new Map<string, number>();
   const probed = new Set<string>();
+  const faultLines: number[] = [];
   await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
+    if (event.type === 'fault' && event.phase === 'inject') faultLines.push(line);
     if (event.type !== 'milestone') return;
     if (event.what === 'triggered') firstLines.set(event.step, line);
     if (event.what === 'entered-phase') starts.set(event.step, (starts.get(event.step) ?? 0) + 1);
@@ -49,8 +51,12 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
   });
   const reached = trials.filter(({ name }) => firstLines.has(name));
   const suspicions = causesIn(result, trials, [...ends.values()].includes('stuck')).map((cause) => {
-    const lastLine = Math.max(0, ...(firstFindingOf(cause, result)?.lines ?? []));
-    return { cause, trials: reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= lastLine) };
+    const proof = firstFindingOf(cause, result)?.lines ?? [];
+    const lastLine = Math.max(0, ...proof);
+    // A bug may show only when the next trial has begun. It still belongs to the latest fault, if that is in its proof.
+    const latestFault = faultLines.findLast((line) => line <= lastLine);
+    const blamedLine = proof.find((line) => line === latestFault) ?? lastLine;
+    return { cause, trials: reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= blamedLine) };
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] => reached.filter(({ name }) => ends.get(name) === what);
   const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { breachedRun, FOREIGN_DELETE } from '../../report/breach.fixture.ts';
+import type { Find } from '../../run/hunt/investigate.ts';
+import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { TestRecord } from './test-record.ts';
+
+useWorkingFolder();
+
+it('puts a find under the question of its trial, even if that trial did not fail again alone', () => {
+  const context = { record: { runs: { runs: [] } }, clock: { now: () => 0 }, say: () => {} };
+  const record = new TestRecord(...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>));
+  const story = { steps: [{ name: 'late', trial: { phase: 'waiting', fault: 'late-request' } }] };
+  record.addFind({ story, result: { ...breachedRun('sweep', FOREIGN_DELETE), folder: '.' }, isShrunk: false } as unknown as Find);
+  expect(record.conclude(false).runs).toMatchObject([{ scenario: 'sweep/late', asked: { question: 'slow-request' } }]);
+});
