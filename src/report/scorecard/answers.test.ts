@@ -111,3 +111,15 @@ it('says that a job is overdue, in place of "survives"', () => {
   expect(answer).toMatchObject({ outcome: 'limit', label: 'job overdue', hasOnlyCaveats: true });
   expect(partsInWords(answer?.parts ?? [])).toContain(overdue.text);
 });
+
+it("does not blame a question for an application's overlap before the fault", () => {
+  const overlap = { check: 'mutual-exclusion', text: '', counts: true, withoutFault: true, contenders: [], lines: [] } as const;
+  const checks = [check('mutual-exclusion', 'fail', '', '', [overlap])];
+  const runs = [failed('work-fails', { witness: 'work', mistakes: ['mutual-exclusion:split-brain'], checks })].map(scoredRun);
+  const { answers, others } = answersOf({ runs, skipped: [], isIncomplete: false });
+  expect(answers.find(({ id }) => id === 'work-fails')).toMatchObject({
+    outcome: 'not-tested',
+    effect: 'the lock failed before the fault',
+  });
+  expect(others).toMatchObject({ outcome: 'bug', runs });
+});

@@ -1,5 +1,6 @@
 /** Answers the questions about one custom lock from its runs, and says why a question is open. */
 
+import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { CHECKS } from '../../model/failures.ts';
@@ -81,6 +82,14 @@ const titled = (title: string, some: Parameters<typeof namesOf>[0]): AnswerPart[
 
 const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | undefined =>
   asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
+
+/** An application works before its story begins. An overlap at that time is a bug, but says nothing about the story's fault. Long work has none. */
+const failedBeforeFault = (run: ScoredRun): boolean =>
+  run.failureClass === 'bug' &&
+  run.result.witness !== undefined &&
+  askedIn(run)?.question !== 'long-work' &&
+  run.mistakes.every(({ breach }) => !breach) &&
+  decisiveOverlap(run.result.checks)?.withoutFault === true;
 
 const hasPassed = ({ failureClass, status, result }: ScoredRun): boolean =>
   failureClass === undefined && status === 'passed' && !luckOf(result) && result.verdict !== 'inconclusive' && result.verdict !== 'unknown';
@@ -267,10 +276,13 @@ export const answersOf = ({
   const answers = QUESTION_IDS.map((id) => {
     const evidence = evidenceOf(id);
     const row = { id, question: QUESTIONS[id], ...evidence };
-    const failure = failureIn(evidence.runs);
+    const early = evidence.runs.filter(failedBeforeFault);
+    const failure = failureIn(evidence.runs.filter((run) => !early.includes(run)));
     const trials = dataTrialsOf(data, id);
     if (trials?.isBroken && failure?.outcome !== 'bug') return { ...row, ...dataBugIn(runs) };
     if (failure) return { ...row, ...failure, parts: withOtherScenarios(failure.parts, evidence) };
+    if (early.length > 0)
+      return { ...row, ...NOT_TESTED, effect: 'the lock failed before the fault', parts: titled('failed before the fault', early) };
     const overlaps = data !== undefined && evidence.runs.some(({ word }) => word === 'DATA SAFE');
     if (dataSurvives(data, id) || (overlaps && survives(evidence))) {
       return { ...row, ...DATA_SURVIVES, ...saying(overlaps ? 'work overlaps, but does no harm' : checkedInWords(trials)) };
@@ -283,7 +295,8 @@ export const answersOf = ({
   const rest = evidenceOf(undefined);
   const ofCalls = data?.requests ? rest.runs.filter(({ result }) => result.checks.every(({ name }) => name === 'data')) : [];
   const race = ofCalls.length > 0 && raceAnswer(ofCalls, data);
-  const others = otherScenarios({ ...rest, runs: rest.runs.filter((run) => !ofCalls.includes(run)) });
+  const otherRuns = runs.filter((run) => (rest.runs.includes(run) ? !ofCalls.includes(run) : failedBeforeFault(run)));
+  const others = otherScenarios({ ...rest, runs: otherRuns });
   return { answers: answers.map(withJobNotes), ...(race && { race }), ...(others && { others: withJobNotes(others) }) };
 };
 
