@@ -53,8 +53,8 @@ export class InfrastructureError extends RedlockChaosError {
 
 /** A contender or its program has ended by itself. Its `choices` are the program's last lines, unless the message has them all. */
 export class CrashError extends InfrastructureError {
-  constructor(message: string, lastLines: readonly string[]) {
-    super(message, { choices: lastLines.length > 1 ? lastLines : [] });
+  constructor(message: string, lastLines: readonly string[], hint?: string) {
+    super(message, { choices: lastLines.length > 1 ? lastLines : [], ...(hint !== undefined && { hint }) });
   }
 }
 

@@ -124,7 +124,11 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     if (bed.hasCalls && !options.signal.aborted) throw new ServiceFound();
     if (!options.signal.aborted) await checkConfined(bed, name); // refused access may have caused the error
     if (cause instanceof InfrastructureError && !cause.message.startsWith(name))
-      throw new InfrastructureError(`${name}: ${cause.message}`, { cause, choices: cause.choices });
+      throw new InfrastructureError(`${name}: ${cause.message}`, {
+        cause,
+        choices: cause.choices,
+        ...(cause.hint !== undefined && { hint: cause.hint }),
+      });
     throw cause;
   }
 };

@@ -29,6 +29,7 @@ import { LiveHistory } from '../testbed/live-history.ts';
 import { Testbed } from '../testbed/testbed.ts';
 import type { TestbedPool } from '../testbed/testbed-pool.ts';
 import { ServerInspector } from './server-inspector.ts';
+import { withAddressHint } from './wrong-address.ts';
 
 export interface PreflightOptions {
   readonly compose: ComposeFile;
@@ -76,6 +77,7 @@ export class PreflightBed implements AsyncDisposable {
   #inspector: ServerInspector | undefined;
   /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
   #wasAcquired = false;
+  #on: TopologyKind = 'other';
   #restartsPrograms = false;
   #hasKeptLogs = false;
   #ttlOfSecondCopy: Millis | undefined;
@@ -176,6 +178,7 @@ export class PreflightBed implements AsyncDisposable {
   /** Starts the servers, and after `beforeCopy` the first copy, which waits for `contenders.go()`. */
   async prepare(source: Source, on: TopologyKind, workload: Workload, beforeCopy?: () => Promise<void>): Promise<void> {
     const { compose, deployment, signal, environment, contract, pool, confinedOn, servers: independent = confinedOn } = this.#options;
+    this.#on = on;
     const isConfined = confinedOn !== undefined;
     const { lockName } = this;
     const requirements = {
@@ -219,7 +222,7 @@ export class PreflightBed implements AsyncDisposable {
     await beforeCopy?.();
     const isLoaded = source.kind === 'program' && source.service?.load?.includes(LISTEN);
     this.doing(`waiting for its first copy to ${isLoaded ? `listen on ${LISTEN}` : 'start'}`);
-    await testbed.assign({
+    const assigned = testbed.assign({
       seed: 'preflight',
       lock: '',
       lockOptions: {},
@@ -232,6 +235,11 @@ export class PreflightBed implements AsyncDisposable {
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
       ...(isConfined && { serversFor: confinedServersFor }),
     });
+    await assigned.catch((error: unknown) => Promise.reject(this.#explained(error)));
+  }
+
+  #explained(error: unknown): unknown {
+    return this.usedServers.size > 0 || this.blocked.size > 0 ? error : withAddressHint(error, this.#on);
   }
 
   /** During `work`, a program that ends is started again. */
@@ -308,7 +316,7 @@ export class PreflightBed implements AsyncDisposable {
       return await Promise.race([event, this.#failure(signal)]);
     } catch (error) {
       if (error instanceof TooLateError) return undefined;
-      throw error;
+      throw this.#explained(error);
     } finally {
       done.abort();
     }
@@ -381,7 +389,7 @@ export class PreflightBed implements AsyncDisposable {
     // A command that has called its work address and ended has not crashed: it gets the preflight of an application.
     const hasCrashed = this.#testbed?.contenders.failures.length && !this.hasCalls && !this.#options.signal.aborted;
     try {
-      if (hasCrashed && !this.#hasKeptLogs) this.#options.say(`The output of its copies is in ${this.keepLogs()}.`);
+      if (hasCrashed && !this.#hasKeptLogs) this.#options.say(`Your program's output is in ${this.keepLogs()}.`);
     } finally {
       rmSync(this.#folder, { recursive: true, force: true });
     }
