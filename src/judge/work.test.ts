@@ -117,7 +117,7 @@ describe('programs with work of their own', () => {
     const both = enters(enters(working(true), 'c1/1', 'a').wait(10).fault('kill', 'inject').fault('kill', 'proved'), 'c2/2', 'a');
     const { verdict, outcome, violations, doubts } = await judged(leaves(leaves(both, 'c1/1', 'a'), 'c2/2', 'a').fault('kill', 'healed'));
     expect({ verdict, violations, doubts }).toEqual({ verdict: 'violated', violations: ['mutual-exclusion:split-brain'], doubts: [] });
-    expect(outcome.join(' ')).toMatch(/^c2\/2 took over a at .*, while c1\/1 was at work on it\. Before that: .* at /);
+    expect(outcome.join(' ')).toMatch(/^c2\/2 took over a at .*, while c1\/1 was at work on it\. Faults before that: .* at /);
   });
 
   it('are not blamed where one failed in the middle of its work, and did not say so', async () => {

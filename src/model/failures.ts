@@ -160,7 +160,7 @@ export const VIOLATIONS = {
   },
   'mutual-exclusion:chained': { title: THEFT, advice: undefined, rank: 'plain', cause: 'stolen-key' },
   'mutual-exclusion:split-brain': {
-    title: 'It admits a second holder while the first has the lock',
+    title: 'It lets two copies do the same work at once',
     advice: undefined,
     rank: 'plain',
     cause: 'split-brain',
@@ -233,7 +233,7 @@ interface BreachRow {
 const atomically =
   (action: string) =>
   ({ isRedis }: AdvisedServers): string =>
-    `Compare the token and ${action} in one request: ${isRedis ? 'a script' : 'a conditional request'}.`;
+    `Compare the token and ${action} in one request, with ${isRedis ? 'a Lua script' : 'a condition'}.`;
 
 const TELL_HOLDER = 'Stop renewing, and abort the work. If your program reports to the test on stdout, print `lost KEY`.';
 
@@ -513,7 +513,7 @@ export const BREACHES = {
     duty: 'keep the data right',
     title: 'A holder that has lost its lock still changes the data',
     advice:
-      'Let the store refuse a stale write, and give up the whole call if it does. Use a write that depends on the value that was read, SELECT … FOR UPDATE, or a fencing token.',
+      'Let the database refuse a stale write, and give up the whole call if it does. Use a write that depends on the value that was read, SELECT … FOR UPDATE, or a fencing token.',
     endsLock: false,
   },
   'data:half-done': {

@@ -85,7 +85,7 @@ describe('the printed answer', () => {
 
   it('begins with a bug, and tells it once', () => {
     const text = printed(made([...CORRECT, BUG, { ...BUG, scenario: 'late-release' }]));
-    expect(text.match(/It admits a second holder|what if|sweep/g)).toEqual(['It admits a second holder', 'what if']);
+    expect(text.match(/It lets two copies|what if|sweep/g)).toEqual(['It lets two copies', 'what if']);
   });
 
   it.each([[[]], [[UNPROVED]]])('does not deny an ignored bug (%#)', (more) => {

@@ -54,7 +54,7 @@ export const preflightOfData = async (source: Source, context: CommandContext, s
   const { profile: calls } = await outcomesIn(result);
   if (calls) return { lock: dataLockOf(source, on, { ...lease, calls }), calls, result, execution };
   if (result.failure === undefined) throw new StoppedWorkError(result);
-  context.say(`The output of its copies is in ${relative('.', join(result.folder, 'logs'))}.`);
+  context.say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
   throw result.exitCode === EXIT.usage ? new UsageError(result.failure) : new CrashError(result.failure, result.lastLines ?? []);
 };
 

@@ -26,7 +26,7 @@ const HARMS = {
   repeat: { caveat: 'job repeated', isForbiddenBy: forbidsRepeat, promise: 'at-most-once' },
 } as const;
 
-const ENDINGS = { open: 'works on', done: 'finishes', failed: 'fails', fenced: 'is fenced off from', interrupted: 'breaks off' } as const;
+const ENDINGS = { open: 'works on', done: 'finishes', failed: 'fails', fenced: 'is fenced off from', interrupted: 'abandons' } as const;
 
 const linesOf = ({ copy: actor, key, began, ended, outcome }: Piece): ProofLine[] => [
   { ...began, actor, text: `begins job ${key}` },

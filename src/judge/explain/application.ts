@@ -15,7 +15,7 @@ export const describeApplicationOverlap = ({ inside, entering }: Overlap, narrat
   const [first, second] = [processOf(inside.contender), processOf(entering.contender)];
   const later = span(inside.enterAt, entering.enterAt);
   const evidence =
-    begin.witness === 'work' ? `${first}'s call to the work address was still open` : `By its own lines, ${first} was still inside`;
+    begin.witness === 'work' ? `${first} was still working: its call to $WORK_URL was open` : `By its own lines, ${first} was still inside`;
   return [
     begin.application?.leads
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`

@@ -20,7 +20,7 @@ export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
     ),
   ].toSorted((one, other) => one.at - other.at);
   const last = events.slice(-FAULTS_SHOWN).map(({ text }) => text);
-  return last.length === 0 ? 'No fault came before it.' : `Before that: ${last.join('; ')}.`;
+  return last.length === 0 ? 'No fault came before it.' : `Faults before that: ${last.join('; ')}.`;
 };
 
 export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string[] => {

@@ -36,8 +36,9 @@ export const remediesOf = (runs: readonly ScoredRun[], rows: readonly Answer[], 
     ),
   );
   const hasLimit = tolerated.some(({ failureClass }) => failureClass === 'limit');
+  const bugsWithoutFix = runs.filter(({ failureClass, mistakes }) => failureClass === 'bug' && mistakes.every(({ advice }) => !advice));
   // With an invariant, only its failure calls for a remedy.
-  const runsTwice = !data && risksOf(tolerated).includes('run twice');
+  const runsTwice = !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
   return [
     jobNoteOf(runs, rows),
     [hasLimit && LIMIT_IN_WORDS, runsTwice && HARMLESS].filter(Boolean).join(' '),

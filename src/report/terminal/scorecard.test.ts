@@ -123,7 +123,7 @@ it('says after a single run that it is not the full answer', () => {
 
 it('says what was seen, and gives no advice, where the cause is not known', () => {
   expect(card([{ ...BAD, mistakes: ['mutual-exclusion:split-brain'] }, SAFE])).toMatch(
-    /Bugs in your lock\n ✗ It admits a second holder while the first has the lock\n +failover +NOT SAFE +c3 got the lock.*\n.*the key\.\n\n/,
+    /Bugs in your lock\n ✗ It lets two copies do the same work at once\n +failover +NOT SAFE +c3 got the lock.*\n.*the key\.\n\n/,
   );
 });
 

@@ -144,7 +144,7 @@ const observe = async (program: Program, on: TopologyKind, options: PreflightOpt
     return { customLock: lockWith(facts), servers: await bed.servers.serversInUse(undefined) };
   } catch (error) {
     if (error instanceof RedlockChaosError && !(error instanceof StoppedWorkError) && !signal.aborted)
-      say(`The output of its copies is in ${bed.keepLogs()}.`);
+      say(`Your program's output is in ${bed.keepLogs()}.`);
     throw error;
   } finally {
     witness?.[Symbol.dispose]();
