@@ -6,7 +6,7 @@ import { plural } from '../../model/phrases.ts';
 import { randomFrom } from '../../model/random.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { hasTrials, type Step, type Story } from '../../model/scenario.ts';
-import type { Clock, Millis, Nanos } from '../../model/time.ts';
+import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -18,6 +18,7 @@ import { NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Contenders } from '../testbed/contenders.ts';
 import { fillPermits } from './fill-permits.ts';
 import { LiveContention } from './live-contention.ts';
+import { hasProvedStandstill } from './proved-standstill.ts';
 import { awaitRecovery } from './recovery.ts';
 import type { RunHistory } from './run-history.ts';
 
@@ -67,6 +68,12 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
   const { permits } = begin.contract ?? MUTEX;
   const contention = new LiveContention(begin);
   watch.onEvent((event) => contention.observe(event, watch.run.turns));
+  const isStuckByBug = async (): Promise<boolean> => {
+    const since = history.schedule.entries.find(({ at }) => 'stuck' in at)?.at['triggered'];
+    if (since === undefined) return false;
+    await context.observationsWritten();
+    return hasProvedStandstill(history.file, nanos(since));
+  };
   const recover = async (): Promise<void> => {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
     const hasRecovered = await awaitRecovery({
@@ -103,6 +110,6 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     healed = await injectedFaults.heal();
   }
   if (injectedFaults.failure !== undefined) throw injectedFaults.failure;
-  if (healed && !story.recovery.unhealed) await recover();
+  if (healed && !story.recovery.unhealed && !(await isStuckByBug())) await recover();
   return start;
 };
