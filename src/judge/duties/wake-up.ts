@@ -12,7 +12,7 @@ import { hasOneHolder } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
-import { BUSY_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
+import { BUSY_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
 import { deadlockIn } from './deadlock.ts';
 import { type Accusation, askLine, changeLine, enterLine, errorInWords, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
@@ -38,7 +38,9 @@ const openingOf = ({ from: stalledAt, to, turns: [{ key, process }] }: Stall, ru
     run.turns
       .ofOwner(entry, entry.created.earliestAt)
       .some(({ entered, exited }) => entered && entered.at <= from && (exited?.at ?? NEVER) >= to - RECORDING_LAG);
-  const entries = run.entries.ofKey(key, from - RECORDING_LAG, to - RECORDING_LAG).filter((entry) => !isOfOtherPermit(entry));
+  // The release may have come during a brief fault, at whose end the stall begins.
+  const since = from - REACTION_TIME - RECORDING_LAG;
+  const entries = run.entries.ofKey(key, since, to - RECORDING_LAG).filter((entry) => !isOfOtherPermit(entry));
   // Permits are not always granted in the order of a queue.
   if (run.contract.permits && entries.some((entry) => entry.owner !== process && entry.to >= to - RECORDING_LAG)) return undefined;
   const [first] = entries.filter((entry) => entry.to >= to - RECORDING_LAG);
