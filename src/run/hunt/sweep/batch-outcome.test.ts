@@ -9,9 +9,9 @@ import { outcomeOfBatch } from './batch-outcome.ts';
 
 // Lines 3 and 6 are the faults of the two trials.
 it.each([
-  ['the fault of the first trial, before the second has injected its own', [3, 5], ['first']],
-  ['no fault', [5], ['first', 'second']],
-  ['the fault of the first trial, and a line after the next fault', [3, 7], ['first', 'second']],
+  ['the fault of the first trial, before the second has injected its own', [3, 5], 'first'],
+  ['no fault', [5], 'second'],
+  ['the fault of the first trial, and a line after the next fault', [3, 7], 'second'],
 ])('finds the trial of a breach whose proof has %s', async (_, lines, expected) => {
   const { events } = new HistoryBuilder()
     .line('nemesis', { type: 'milestone', step: 'first', what: 'triggered', detail: '' })
@@ -27,5 +27,5 @@ it.each([
   const finding = { check: 'release', class: 'foreign-delete', text: '', contenders: ['c1'], lines, counts: true, breach } as const;
   const trials = ['first', 'second'].map((name) => ({ name, trial: { phase: 'waiting', fault: 'late-request' } }) as const);
   const { suspicions } = await outcomeOfBatch(result({ folder, checks: [check('release', 'fail', '', '', [finding])] }), trials);
-  expect(suspicions.map((suspicion) => suspicion.trials.map(({ name }) => name))).toEqual([expected]);
+  expect(suspicions).toMatchObject([{ trials, blamed: { name: expected } }]);
 });

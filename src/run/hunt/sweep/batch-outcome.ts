@@ -11,6 +11,8 @@ export interface Suspicion {
   readonly cause: HuntCause;
   /** The trials up to the one in which it showed. Empty if it showed in the warm-up. */
   readonly trials: readonly PlannedTrial[];
+  /** The one of them that caused it. */
+  readonly blamed: PlannedTrial | undefined;
 }
 
 export interface BatchOutcome {
@@ -56,7 +58,8 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
     // A bug may show only when the next trial has begun. It still belongs to the latest fault, if that is in its proof.
     const latestFault = faultLines.findLast((line) => line <= lastLine);
     const blamedLine = proof.find((line) => line === latestFault) ?? lastLine;
-    return { cause, trials: reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= blamedLine) };
+    const begunBy = (line: number): PlannedTrial[] => reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);
+    return { cause, trials: begunBy(lastLine), blamed: begunBy(blamedLine).at(-1) };
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] => reached.filter(({ name }) => ends.get(name) === what);
   const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];

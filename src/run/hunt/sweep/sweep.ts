@@ -149,7 +149,7 @@ export class Sweep {
     // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
     // A broken duty has its proof all the same: no timeout excuses a hang.
     const credible = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
-    for (const suspicion of credible) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.trials.at(-1));
+    for (const suspicion of credible) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.blamed);
     const tried = judged.filter((trial) => !undecided.has(trial));
     this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
     this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
@@ -163,14 +163,14 @@ export class Sweep {
   }
 
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
-  async #confirm({ cause, trials }: Suspicion, first: RunResult): Promise<boolean> {
+  async #confirm({ cause, trials, blamed }: Suspicion, first: RunResult): Promise<boolean> {
     const { signal, seed, onFind, runner, profile } = this.#options;
     if (!this.#isNew(cause)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
     const tries = profile.ownWork === undefined ? 1 : profile.hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
     const alone = trials
-      .slice(-1)
+      .filter((trial) => trial === blamed)
       .flatMap((trial) =>
         Array.from({ length: tries }, (_, index) => ({ ...trial, name: index === 0 ? trial.name : `${trial.name}-again-${index}` })),
       );

@@ -10,6 +10,8 @@ import type { PlannedTrial } from './plan-trials.ts';
 
 const SHORTEST_INTERVAL: Nanos = nanos(4_000);
 
+const hasBreach = ({ checks }: RunFindings): boolean => checks.some(({ findings }) => findings.some(({ breach }) => breach));
+
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
   hasFind: (soFar: RunFindings) => boolean,
@@ -17,10 +19,14 @@ export const claimUntilFind = <Trial extends PlannedTrial>(
   const { now } = clockFrom(newOrigin());
   let nextCheck = SHORTEST_INTERVAL;
   return async (step, history) => {
-    if (now() >= nextCheck && batch.planned.some((trial) => trial.name === step && batch.canTake(trial))) {
+    const next = batch.planned.find((trial) => trial.name === step && batch.canTake(trial));
+    const endsSeries = next !== undefined && next.series !== batch.taken.at(-1)?.series;
+    if (endsSeries || (next && now() >= nextCheck)) {
       // Each check reads the whole history.
       nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
-      if (hasFind(judgedOutcome(await checkHistory(history)))) batch.close();
+      const soFar = judgedOutcome(await checkHistory(history));
+      // The judge lets the breach of a probe stand for all others of its run, even if it is known or ignored.
+      if (hasFind(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
     }
     return batch.claim(step);
   };
