@@ -443,3 +443,10 @@ describe('wake up', () => {
     ['the server is not ready', () => failing('LOADING', 7_000)],
   ]);
 });
+
+it('lets a notified waiter back off after an error', () => {
+  const talk = new Talk().take('c2').ask('c1').give('c2').send('c1', 'SET', 'OK', CREATED).enter('c1').give('c1');
+  talk.take('c2').ask('c1').send('c1', 'SUBSCRIBE', 'ok', undefined, { listens: true }).send('c1', 'SET', 'nil').wait(250).give('c2');
+  talk.during('c1>redis-1', (during) => during.send('c1', 'SET', 'READONLY').wait(300), 'server-error');
+  expect(talk.wait(1_800).send('c1', 'SET', 'OK', CREATED).enter('c1').give('c1').breaches).toEqual([]);
+});

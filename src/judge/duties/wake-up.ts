@@ -65,13 +65,14 @@ const handoversIn = (run: RunState): Nanos[] =>
 const boundOf = (stall: Stall, { last }: Opening, handovers: readonly Nanos[], run: RunState): Nanos => {
   const { process, from } = stall.turns[0];
   const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
-  // Its notification cannot have been lost on the way, or have gone to another waiter.
+  // Its notification cannot have been lost on the way, or have gone to another waiter. After an error, it may back off.
   const wasNotified =
     last?.ended?.what === 'deleted' &&
     last.ended.by !== undefined &&
     last.owner !== process &&
     run.traffic.sentBy(process, from, stall.to).some(({ listens }) => listens) &&
     run.traffic.disconnectsOf(process, from, stall.to).length === 0 &&
+    !run.traffic.lockRequestsOf(process, from, stall.to).some(({ reply }) => reply?.error && reply.at > last.to) &&
     run.turns.all.every((turn) => turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to);
   return Math.max(SLOWDOWN * slowest, wasNotified && handovers.length > 0 ? BUSY_DELAY : run.lock.longestWait);
 };

@@ -53,3 +53,11 @@ it.each([
   story.fault('cut', 'inject', fault).fault('cut', 'proved', fault).line('c1/1', { type: 'exit', op: 1, key: 'job' });
   expect(classOfEntries(story.wait(6_000).fault('cut', 'healed', fault), ['c2', 'c1'])).toBe(expected);
 });
+
+it('allows that a lock without a lease ends with its connection before the call', () => {
+  const [story, fault] = [
+    new HistoryBuilder({ work: true, ttl: null, witness: 'work', application: { interval: 500 } }),
+    ofC1('close-after'),
+  ];
+  expect(classOfEntries(story.fault('lost', 'inject', fault).fault('lost', 'proved', fault).wait(50), ['c2', 'c1'])).toBe('overrun');
+});

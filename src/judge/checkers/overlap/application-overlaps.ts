@@ -71,6 +71,8 @@ export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   if (isOfSlowStart(later, run) || followsLongWork(later, run)) return 'overrun';
+  // A lock without a lease may have ended with its connection, between the grant and the call.
+  if (run.lock.session === undefined && holdUpsAt(later, earlier.enterAt, run).length > 0) return 'overrun';
   if ([earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
   const name = classOfUnseen(earlier, later, run);
   // One experiment has shown that the lease is renewed, which does not prove that it always is. A lease that is not renewed counts from the claim of

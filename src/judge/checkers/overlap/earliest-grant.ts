@@ -11,7 +11,7 @@ import { faultsHoldingUp } from '../hold-ups.ts';
 
 /** A copy may reconnect, or do other work, before it uses a delayed grant. It gets as long for that as the fault lasted. */
 const mayHaveDelayedGrant = ({ kind, injectAt, provedAt, healAt, healedAt }: FaultSpan, hold: Hold, run: RunState): boolean => {
-  if (!effectsOf(kind).stallsHolder || hold.enterAt < injectAt || hold.enterAt > healedAt + (healAt - injectAt)) return false;
+  if (!effectsOf(kind).stallsHolder || hold.enterAt < healAt || hold.enterAt > healedAt + (healAt - injectAt)) return false;
   const copy = processOf(hold.contender);
   const hadLock = run.holds.all.some(
     ({ contender, key, enterAt, endAt }) => processOf(contender) === copy && key === hold.key && enterAt < injectAt && provedAt <= endAt,
@@ -30,10 +30,12 @@ export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const precedesEntry = ({ from, to }: TimeSpan): boolean => from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
   const pauses = [...run.pauses.of(copy), ...(run.begin.witness === 'work' ? run.pauses.of('conductor') : [])].filter(precedesEntry);
   const faults = faultsHoldingUp(copy, run).filter((fault) => mayHaveDelayedGrant(fault, hold, run));
+  const [askedAt, answeredAt] = [grant?.askedAt ?? -NEVER, run.answeredBefore.get(hold) ?? enterAt];
   const earliest = Math.min(
-    run.answeredBefore.get(hold) ?? enterAt,
+    // An attempt that got no reply has no grant, however long it took.
+    answeredAt < askedAt ? enterAt : answeredAt,
     ...pauses.map(({ from }) => from),
     ...faults.map(({ injectAt }) => injectAt),
   );
-  return Math.max(earliest, grant?.askedAt ?? -NEVER);
+  return Math.max(earliest, askedAt);
 };

@@ -55,7 +55,8 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
   if (isHeldUp) return 'overrun';
   if (run.pauses.longest(earlierCopy, ...inside) > renewalInterval(timeout)) return 'undetermined';
   if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';
-  // Either holder may have entered on an old grant. One that renews does so from its entry on.
-  const mayBeStale = (hold: Hold): boolean => (renews ? hold : later).enterAt - earliestGrantOf(hold, run) > earliestExpiry;
+  // Either holder may have entered on an old grant. One that renews does so from its entry on, but its session may be older than its grant.
+  const lifetime = renews ? Math.min(earliestExpiry, leastRemaining(timeout)) : earliestExpiry;
+  const mayBeStale = (hold: Hold): boolean => (renews ? hold : later).enterAt - earliestGrantOf(hold, run) > lifetime;
   return [earlier, later].some(mayBeStale) ? 'undetermined' : 'split-brain';
 };

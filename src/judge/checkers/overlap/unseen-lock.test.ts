@@ -31,3 +31,30 @@ it.each([
 ] as const)('%s: %s', (expected, _, time, begin, fault) => {
   expect(overlapAfter(time, begin, fault)).toBe(expected);
 });
+
+/** The class of the overlap after `wait`, during which c2 asks for a renewed lock. c2 then enters beside c1. */
+const lateEntry = (wait: (story: HistoryBuilder) => void): string | undefined => {
+  const story = new HistoryBuilder({ ttl: null, session: LEASE, renewed: true, topology: 'single' }).wait(5_000);
+  story.line('tap', { type: 'reply', by: 'c2', node: 'redis-1', connection: 1, request: 1, text: 'OK' }).wait(10);
+  const op = story.invoke('c2', 'acquire');
+  wait(story);
+  story.line('c2', { type: 'ok', op, f: 'acquire', key: 'lock:orders', token: 'c2' }).enter('c2').wait(200);
+  const [first, ...events] = story.exitAndRelease('c1').exitAndRelease('c2').finish();
+  const begin = { ...first, unseen: true, contract: { readWrite: true } } as Extract<HistoryEvent, { type: 'begin' }>;
+  return runChecker(MutualExclusion, [begin, ...events], begin).findings[0]?.class;
+};
+
+it('takes no timeout for a late grant: the attempt got no reply', () => {
+  const fault = { fault: 'close-before', targets: ['c2>redis-1'] };
+  expect(lateEntry((story) => story.acquireAndEnter('c1').fault('f', 'inject', fault).fault('f', 'proved', fault).wait(2_900))).toBe(
+    'split-brain',
+  );
+});
+
+it('allows that a session ends sooner after a grant than its whole length', () => {
+  const freeze = (story: HistoryBuilder): void => {
+    const from = story.now;
+    story.wait(2_200).acquireAndEnter('c1').wait(200).line('c2', { type: 'gap', from, to: story.now, cpu: 0 });
+  };
+  expect(lateEntry(freeze)).toBe('undetermined');
+});
