@@ -120,7 +120,8 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
         ? await inspectPeriodicHold(bed, name, hold)
         : await inspectSecondHold(bed, name, on, hold, options);
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
-  } catch (cause) {
+  } catch (error) {
+    const cause = bed.explained(error);
     if (bed.hasCalls && !options.signal.aborted) throw new ServiceFound();
     if (!options.signal.aborted) await checkConfined(bed, name); // refused access may have caused the error
     if (cause instanceof InfrastructureError && !cause.message.startsWith(name))

@@ -235,10 +235,11 @@ export class PreflightBed implements AsyncDisposable {
       customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
       ...(isConfined && { serversFor: confinedServersFor }),
     });
-    await assigned.catch((error: unknown) => Promise.reject(this.#explained(error)));
+    await assigned.catch((error: unknown) => Promise.reject(this.explained(error)));
   }
 
-  #explained(error: unknown): unknown {
+  /** Adds a hint to the crash of a program that has reached no server. */
+  explained(error: unknown): unknown {
     return this.usedServers.size > 0 || this.blocked.size > 0 ? error : withAddressHint(error, this.#on);
   }
 
@@ -316,7 +317,7 @@ export class PreflightBed implements AsyncDisposable {
       return await Promise.race([event, this.#failure(signal)]);
     } catch (error) {
       if (error instanceof TooLateError) return undefined;
-      throw this.#explained(error);
+      throw this.explained(error);
     } finally {
       done.abort();
     }
