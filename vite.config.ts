@@ -31,6 +31,7 @@ const ENTRIES = [
   'bin/redlock-chaos',
   'bin/run-for-test',
   'src/locks/contender/main',
+  'src/locks/contender/supervisor',
   'src/locks/contender/clock-steps',
   'src/cli/server-host/main',
   'src/servers/tap-thread',

@@ -1,4 +1,4 @@
-/** A program that ends after a fault is started again. Its contender's process is used again only if the program has left nothing running. */
+/** A program that ends after a fault is started again. All that it has left running is killed. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -20,16 +20,16 @@ done
 const CHILD = 'sleep 7532';
 
 it.each([
-  ['nothing', '', null],
-  ['a process', `${CHILD} >/dev/null 2>&1 &\n`, 'SIGKILL'],
-])('a program that ends and leaves %s behind', async (_, firstLine, signal) => {
+  ['nothing', ''],
+  ['a process', `${CHILD} >/dev/null 2>&1 &\n`],
+])('a program that ends and leaves %s behind', async (_, firstLine) => {
   const words = ['run', 'pause-holder', '--on', 'single', '--infra', 'local', '--json', '--', 'sh', 'worker.sh'];
   using command = new RunningCommand(words, {}, { 'worker.sh': firstLine + PROGRAM });
   const { runs } = JSON.parse((await command.finished).stdout);
   expectRuns(runs, [{ verdict: 'violated' }]);
   const history = readFileSync(join(runs[0].folder, 'history.jsonl'), 'utf8').trimEnd().split('\n');
   const deaths = history.map((line) => JSON.parse(line)).filter(({ type }) => type === 'death');
-  expect(deaths[0]).toMatchObject({ of: 1, code: null, signal });
+  expect(deaths[0]).toMatchObject({ of: 1, code: null, signal: null });
   expect([...processTable.commands().values()].filter((line) => line.startsWith(CHILD))).toEqual([]);
   expect(await leftBehind()).toEqual([]);
 });

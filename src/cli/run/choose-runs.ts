@@ -6,7 +6,6 @@ import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { newProject } from '../../run/testbed/choose-mode.ts';
-import { startSpareContenders } from '../../run/testbed/contender-process.ts';
 import { loadCustomLock } from '../custom-lock/load-lock.ts';
 import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';
@@ -17,9 +16,9 @@ import type { Selection } from '../selection/selection.ts';
 import { preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
 import type { CommandContext } from './run-context.ts';
 
-/** Two for the preflight, and two for each of the first runs. */
-const spareContendersFor = (chosen: readonly Scenario[], flags: RunFlags): number =>
-  2 + 2 * Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
+/** The preflight, and the first runs. */
+const firstRunsOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
+  1 + Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
 export const preflightOf = async (
   source: Source,
@@ -31,7 +30,8 @@ export const preflightOf = async (
   const loading = { scenarios: chosen, say, signal, doing: run.doing };
   // Contenders on external servers need another environment than spare ones have.
   if (flags.infra === 'external') return await loadCustomLock(source, flags, loading);
-  using _ = startSpareContenders(pool, newProject(), spareContendersFor(chosen, flags));
+  const [processes, eachRun] = source.kind === 'program' ? [pool.supervisors, 1] : [pool.contenders, 2];
+  using _ = processes.startSpares(newProject(), eachRun * firstRunsOf(chosen, flags));
   return await loadCustomLock(source, flags, { ...loading, pool });
 };
 

@@ -1,4 +1,4 @@
-/** One asker of a contender's process, with its own lines and gates. The first has the contender's name, and the second is called `c1/2`. */
+/** One asker of a contender, with its own lines and gates. The first has the contender's name, and the second is called `c1/2`. */
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Cancellable } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
@@ -6,6 +6,13 @@ import type { Clock } from '../../model/time.ts';
 import { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
 import { Recorder } from './recorder.ts';
+import type { Suspension } from './suspension.ts';
+
+interface AskersRun {
+  /** Called after each line. */
+  readonly reportLines: () => void;
+  readonly suspension: Suspension;
+}
 
 export class Asker implements Disposable {
   readonly name: string;
@@ -16,13 +23,12 @@ export class Asker implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #key: string;
 
-  /** `wrote` is called after each of its lines. */
-  constructor(name: string, { history, incarnation, waiting, key }: Assignment, clock: Clock, wrote: () => void) {
+  constructor(name: string, { history, incarnation, waiting, key }: Assignment, clock: Clock, { reportLines, suspension }: AskersRun) {
     this.name = name;
     this.#key = key;
     this.#writer = new HistoryWriter({ file: history, writer: name, incarnation, clock });
-    this.recorder = new Recorder(this.#writer, clock, wrote);
-    this.gates = new Gates((line) => this.recorder.record(line));
+    this.recorder = new Recorder(this.#writer, clock, reportLines);
+    this.gates = new Gates((line) => this.recorder.record(line), suspension.over);
     if (waiting.includes(name)) this.gates.close('acquire');
   }
 

@@ -5,9 +5,12 @@ import type { Millis } from '../../model/time.ts';
 export class Gates {
   readonly #closed = new Map<GateName, { readonly atMost: Millis | undefined; open: () => void; readonly opened: Promise<void> }>();
   readonly #record: (line: GateLine) => void;
+  readonly #running: () => Promise<void>;
 
-  constructor(record: (line: GateLine) => void) {
+  /** `running` resolves when no fault stops the contender. */
+  constructor(record: (line: GateLine) => void, running = async (): Promise<void> => {}) {
     this.#record = record;
+    this.#running = running;
   }
 
   close(gate: GateName, atMost?: Millis): void {
@@ -43,7 +46,7 @@ export class Gates {
       signal?.addEventListener('abort', leave, { once: true });
       if (signal?.aborted) resolve();
     });
-    await Promise.race([closed.opened, timedOut, abandoned]);
+    await Promise.race([closed.opened, timedOut, abandoned]).then(this.#running);
     signal?.removeEventListener('abort', leave);
     clearTimeout(timer);
     this.#record({ type: 'gate', gate, state: 'passed', ...(signal?.aborted && { early: true }) });

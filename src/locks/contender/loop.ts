@@ -34,6 +34,8 @@ export interface LoopOptions {
   /** Resolves when the recovery begins: after the faults are healed, or before that in a story with `unhealed`. From then on attempts are not limited. */
   readonly recovery: Promise<void>;
   readonly recorder: Recorder;
+  /** Resolves when no fault stops the contender. Every wait ends with it. */
+  readonly running: () => Promise<void>;
   /** Aborts when the contender must finish. */
   readonly stop: AbortSignal;
 }
@@ -73,30 +75,34 @@ export class Loop {
   }
 
   async run(): Promise<void> {
-    const { gates, behaviour, lock, random, stop } = this.#options;
+    const { gates, behaviour, lock, random, running, stop } = this.#options;
     for (let attempt = 1; !stop.aborted; attempt += 1) {
       if (attempt > behaviour.attempts) await this.#rest();
-      await lock.lockRequested?.(stop);
+      await lock.lockRequested?.(stop).finally(running);
       await gates.pass('acquire');
       await this.#awaitTimer(attempt);
       if (stop.aborted) return;
       const granted = lock.resource?.compares ? await this.#attemptChange() : await this.#attempt();
-      await pause(draw(random, granted ? behaviour.think : behaviour.retry), stop).catch(() => {});
+      await this.#pause(draw(random, granted ? behaviour.think : behaviour.retry), stop);
     }
+  }
+
+  /** Ends early if `signal` aborts. */
+  #pause(duration: Millis, signal: AbortSignal): Promise<void> {
+    return pause(duration, signal).then(this.#options.running, this.#options.running);
   }
 
   async #awaitTimer(attempt: number): Promise<void> {
     const { behaviour, clock, stop } = this.#options;
     const { contract, timer } = behaviour;
-    if (contract.oncePer && timer !== undefined)
-      await pause(untilTick(contract.oncePer, timer, clock.wall(), attempt === 1), stop).catch(() => {});
+    if (contract.oncePer && timer !== undefined) await this.#pause(untilTick(contract.oncePer, timer, clock.wall(), attempt === 1), stop);
   }
 
   /** Tries to take the lock, and works in the critical section. @returns whether the lock was granted */
   async #attempt(): Promise<boolean> {
     const grant = await this.#acquire();
     if (!grant) return false;
-    const hasReleasedByItself = await this.#criticalSection(grant);
+    const hasReleasedByItself = await this.#criticalSection(grant).finally(this.#options.running);
     if (!hasReleasedByItself) await this.#release(grant.token);
     return true;
   }
@@ -131,10 +137,10 @@ export class Loop {
   }
 
   async #acquire(): Promise<GrantedLock | undefined> {
-    const { behaviour, clock, lock, stop, key } = this.#options;
+    const { behaviour, clock, lock, running, stop, key } = this.#options;
     for (;;) {
       const op = this.#invoke('acquire', behaviour.shared ? { shared: true } : {});
-      const outcome = await lock.acquire(key, stop).catch(threw);
+      const outcome = await lock.acquire(key, stop).catch(threw).finally(running);
       if (outcome.outcome === 'granted') {
         const { token, fencing, holder, shared, latestEnd, unknownLease, enteredAt = clock.now() } = outcome;
         if (unknownLease === undefined) this.#granted(op, outcome);
@@ -152,7 +158,7 @@ export class Loop {
    * @returns whether a program has left the critical section by itself
    */
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
-    const { clock, recorder, key, ttl } = this.#options;
+    const { clock, recorder, running, key, ttl } = this.#options;
     const hold = new ActiveHold(recorder, grant.op, key, grant.holder, grant.shared);
     hold.onRenewal(() => this.#renewalReported(grant.token));
     const readStarted = clock.now();
@@ -168,7 +174,7 @@ export class Loop {
     await this.#stay(grant, millis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();
 
-    const mayWrite = await hold.mayWrite();
+    const mayWrite = await hold.mayWrite().finally(running);
     const [leaseEnd] = await Promise.all([
       mayWrite && millis(clock.now() - grant.since) > ttl ? lease?.latestEnd() : undefined,
       mayWrite && read.outcome === 'done' && this.#finishWork(read.value, grant),
@@ -183,7 +189,7 @@ export class Loop {
   async #stay({ holder }: GrantedLock, spent: Millis, stay: AbortController): Promise<void> {
     const { gates, behaviour, random } = this.#options;
     const holdTime = draw(random, this.#isRecovering ? behaviour.recoveryHold : behaviour.hold);
-    await pause(Math.max(0, holdTime - spent), stay.signal).catch(() => {});
+    await this.#pause(Math.max(0, holdTime - spent), stay.signal);
     if (!stay.signal.aborted) await gates.pass('exit', holder?.leaveSignal);
     stay.abort();
   }
@@ -196,7 +202,7 @@ export class Loop {
     const { behaviour, ledger, resource, who } = this.#options;
     const { permits, oncePer } = behaviour.contract;
     await (permits || oncePer || grant.shared ? this.#read(grant) : this.#write(basis, grant));
-    if (permits) await ledger.leave(resource, who);
+    if (permits) await ledger.leave(resource, who).finally(this.#options.running);
   }
 
   async #read({ token, fencing }: ResourceCredentials): Promise<ResourceAnswer> {
@@ -205,6 +211,7 @@ export class Loop {
     const answer = lock.resource
       ? await lock.resource.read(key, token).catch(threw)
       : answerOf(fencing, await (behaviour.contract.permits ? ledger.join(resource, who) : ledger.read(resource, fencing)));
+    await this.#options.running();
     if (answer.outcome === 'done') recorder.record({ type: 'ok', op, f: 'read', key, value: answer.value });
     else this.#notStored(op, 'read', answer);
     return answer;
@@ -217,6 +224,7 @@ export class Loop {
     const answer = lock.resource
       ? await lock.resource.write(key, token, value).catch(threw)
       : answerOf(fencing, await ledger.write(resource, value, fencing));
+    await this.#options.running();
     if (answer.outcome !== 'done') this.#notStored(op, 'write', answer);
     else if (lock.resource && !lock.resource.compares) this.#uncommitted = { op, replaced: answer.value };
     else this.#stored(op, answer.value);
@@ -274,19 +282,20 @@ export class Loop {
 
   /** Undefined for a lock that reports its renewals, and for one whose lease was not seen on the servers. */
   #observedLease({ token, latestEnd }: GrantedLock): ObservedLease | undefined {
-    const { lock, recorder, key, clock } = this.#options;
-    if (!lock.currentLease || latestEnd === undefined) return undefined;
+    const { lock, recorder, running, key, clock } = this.#options;
+    const currentLease = lock.currentLease?.bind(lock, token);
+    if (!currentLease || latestEnd === undefined) return undefined;
     const renewed = (until: Nanos): void => {
       const op = this.#invoke('extend', { token, seen: true });
       recorder.record({ type: 'ok', op, f: 'extend', key, until, answers: [] });
     };
-    return new ObservedLease({ grantedUntil: latestEnd, read: lock.currentLease.bind(lock, token), renewed, clock });
+    return new ObservedLease({ grantedUntil: latestEnd, read: () => running().then(currentLease).finally(running), renewed, clock });
   }
 
   async #release(token: string): Promise<void> {
     const { lock, recorder, key } = this.#options;
     const op = this.#invoke('release', { token });
-    const outcome = await lock.release(key, token).catch(threw);
+    const outcome = await lock.release(key, token).catch(threw).finally(this.#options.running);
     this.#recordCommit(outcome);
     if (outcome.outcome === 'done') recorder.record({ type: 'ok', op, f: 'release', key, answers: outcome.answers });
     else this.#record(op, 'release', outcome);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { every } from '../../model/ticks.ts';
 import { clockFrom, nanos } from '../../model/time.ts';
 import { ProgramStops } from './program-stops.ts';
 
@@ -13,6 +14,8 @@ const stopsOf = (looks: readonly (readonly [ran: number, waited: number, stopped
   const clock = { ...clockFrom('0'), now: () => nanos(now) };
   using program = new ProgramStops({
     clock,
+    every,
+    leader: () => undefined,
     record: ({ from, to, cpu }) => stops.push([from, to, cpu].map((time) => time / 1e6)),
     look: () => times.shift() ?? { threads: new Map(), stopped: false },
   });

@@ -4,7 +4,7 @@
  */
 
 import type { Gap } from '../../model/event.ts';
-import { every } from '../../model/ticks.ts';
+import type { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
 import { descendantsOf, ProgramMeter, type ProgramTime, type ThreadTime } from '../../servers/runtime/processor-time.ts';
 
@@ -16,12 +16,15 @@ const SEARCH_EVERY = 10;
 /** The number of measurements kept. The system reports a wait only after its end, so older ones are needed. */
 const REMEMBERED = 600;
 
-type Stop = Pick<Gap, 'from' | 'to' | 'cpu'>;
+export type Stop = Pick<Gap, 'from' | 'to' | 'cpu'>;
 
 export interface ProgramStopsOptions {
   readonly clock: Clock;
   readonly record: (stop: Stop) => void;
-  /** Measures the programs that this process has started. Tests replace it. */
+  readonly every: typeof every;
+  /** The id of the shell that waits for the program, while one runs. */
+  readonly leader: () => number | undefined;
+  /** Measures the program. Tests replace it. */
   readonly look?: () => ProgramTime;
 }
 
@@ -48,7 +51,7 @@ export class ProgramStops implements Disposable {
 
   constructor(options: ProgramStopsOptions) {
     this.#options = options;
-    this.#look = options.look ?? lookAtPrograms(this.#meter);
+    this.#look = options.look ?? lookAtProgram(this.#meter, options.leader);
   }
 
   /** Stops are recorded from now on. */
@@ -57,7 +60,7 @@ export class ProgramStops implements Disposable {
     this.#threads = this.#look().threads;
     this.#lastAt = this.#options.clock.now();
     this.#ran.push({ at: this.#lastAt, sum: 0 });
-    this.#timer = every(LOOK_EVERY, () => this.look());
+    this.#timer = this.#options.every(LOOK_EVERY, () => this.look());
   }
 
   look(): void {
@@ -104,10 +107,11 @@ const shareSince = (before: ReadonlyMap<number, ThreadTime>, now: ReadonlyMap<nu
   return { ran, waited };
 };
 
-const lookAtPrograms = (meter: ProgramMeter): (() => ProgramTime) => {
+const lookAtProgram = (meter: ProgramMeter, leader: ProgramStopsOptions['leader']): (() => ProgramTime) => {
   let [pids, looks]: [number[], number] = [[], 0];
   return () => {
-    if (looks % SEARCH_EVERY === 0 || pids.length === 0) pids = descendantsOf(process.pid);
+    const pid = leader();
+    if (looks % SEARCH_EVERY === 0 || pids.length === 0) pids = pid === undefined ? [] : descendantsOf(pid);
     looks += 1;
     return meter.measure(pids);
   };

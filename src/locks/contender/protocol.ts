@@ -1,4 +1,4 @@
-/** The messages between conductor and contender over the IPC channel. Events go directly into the history file. */
+/** The messages between the conductor and a contender or a supervisor, over the IPC channel. Events go directly into the history file. */
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
@@ -31,12 +31,15 @@ export interface Assignment {
   readonly mayStay?: boolean;
 }
 
-export type ToContender =
-  | Assignment
+/** For a process, whatever it runs. */
+export type ProcessMessage =
   /** Writes its output into this file from now on. */
   | { readonly type: 'log'; readonly file: string }
   /** Loads what a custom lock needs, ahead of any run; answered by `loaded`. */
-  | { readonly type: 'load' }
+  | { readonly type: 'load' };
+
+/** For a contender, wherever it runs. */
+export type RunMessage =
   /** The workload starts. */
   | { readonly type: 'go' }
   /** Closes or opens a gate; answered by `gate-set` with the same id. A closed `exit` gate opens by itself after `atMost`. */
@@ -62,10 +65,15 @@ export type ToContender =
   | { readonly type: 'look'; readonly id: number }
   /** Asks for the process id of its program; answered by `program` with the same id. */
   | { readonly type: 'program'; readonly id: number }
-  /** Reads which servers a module needs; answered by `described`. */
-  | { readonly type: 'describe'; readonly file: string }
   /** Finishes the current hold, then ends. */
   | { readonly type: 'stop' };
+
+export type ToContender =
+  | Assignment
+  | ProcessMessage
+  | RunMessage
+  /** Reads which servers a module needs; answered by `described`. */
+  | { readonly type: 'describe'; readonly file: string };
 
 export type FromContender =
   /** Connected, and waiting for `go`. */
@@ -95,3 +103,42 @@ export type FromContender =
     }
   /** The contender has failed; `message` is the reason, in one line. */
   | { readonly type: 'failed'; readonly message: string; readonly count: number };
+
+export type Signal = 'SIGSTOP' | 'SIGCONT' | 'SIGKILL';
+
+/** What a supervisor needs to know of a contender before its assignment. */
+export interface Opening {
+  /** The file for the output of its program. */
+  readonly log: string;
+  /** The mark of its processes. */
+  readonly mark: string;
+  /** Names the run in the table of processes. */
+  readonly label: string;
+  /** The file by which its wall clock is stepped, if a fault does that. */
+  readonly controls: string | undefined;
+}
+
+/** A signal is answered by `stopped`, `continued` or `gone`. */
+export type ToSupervised = Assignment | RunMessage | { readonly type: 'signal'; readonly signal: Signal };
+
+export type FromSupervised =
+  | FromContender
+  /** Its program has started, in this process group. */
+  | { readonly type: 'group'; readonly group: number }
+  /** `strays`: its processes outside that group. */
+  | { readonly type: 'stopped'; readonly strays: readonly number[] }
+  | { readonly type: 'continued' }
+  /** Its last message. Its program has ended. */
+  | { readonly type: 'gone'; readonly code: number | null; readonly signal: NodeJS.Signals | null };
+
+/** Each incarnation has a number of its own. */
+export type ToSupervisor =
+  | ProcessMessage
+  | ({ readonly type: 'open'; readonly contender: number } & Opening)
+  | { readonly type: 'to'; readonly contender: number; readonly said: ToSupervised }
+  /** The run is over. It answers `idle`, or ends. */
+  | { readonly type: 'rest' };
+
+export type FromSupervisor =
+  | Extract<FromContender, { readonly type: 'loaded' | 'idle' }>
+  | { readonly type: 'from'; readonly contender: number; readonly said: FromSupervised };

@@ -10,14 +10,16 @@ import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 /** A gap begins up to this long before the pause. The judge allows for half of the shortest gap. Each tick wakes the process. */
 const TICK = 0.4 * millis(SHORTEST_GAP);
 
-/** Rare ticks miss the short gaps between them, so the kernel must tell these. */
-interface Ticks {
+export interface Ticks {
   readonly interval: Millis;
-  /** How long this thread has waited for a CPU so far. */
+  readonly every: typeof every;
+  /** How long this thread has waited for a CPU so far. Rare ticks miss the short gaps between them, so the kernel must tell these. */
   readonly waited: () => Nanos;
+  /** The contender's CPU time so far. */
+  readonly used: () => Nanos;
 }
 
-const USUAL_TICKS: Ticks = { interval: TICK, waited: () => 0 };
+const USUAL_TICKS: Ticks = { interval: TICK, every, waited: () => 0, used: ownCpuTime };
 
 export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
@@ -39,11 +41,12 @@ export class Recorder implements Disposable {
   }
 
   /** Gaps are recorded from now on. */
-  watchGaps(ticks = USUAL_TICKS): void {
+  watchGaps(unusual: Partial<Ticks> = {}): void {
     if (this.#timer || this.#ended) return;
+    const ticks = { ...USUAL_TICKS, ...unusual };
     this.#ticks = ticks;
     this.#lastWaited = ticks.waited();
-    this.#timer = every(ticks.interval, () => this.#tick());
+    this.#timer = ticks.every(ticks.interval, () => this.#tick());
     this.#tick();
   }
 
@@ -75,7 +78,7 @@ export class Recorder implements Disposable {
 
   #tick(): void {
     const now = this.#clock.now();
-    const used = ownCpuTime();
+    const used = this.#ticks.used();
     const waited = this.#ticks.waited();
     const delay = this.#delayAt(now, waited);
     if (isGap(delay)) {
@@ -91,6 +94,7 @@ export class Recorder implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#ended = true;
     this.#timer?.[Symbol.dispose]();
   }
 }

@@ -1,18 +1,15 @@
-/** What a contender's process needs to serve another run. */
+/** What the process of a contender or a supervisor needs to serve another run. */
 import { closeSync, openSync } from 'node:fs';
 import { pause } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
-import { processTable } from '../../servers/runtime/process-table.ts';
-import type { Assignment } from './protocol.ts';
 
 /** The channel to the conductor, and files. */
 const HARMLESS: readonly string[] = ['PipeWrap', 'FSReqCallback'];
 const CLOSING_LIMIT: Millis = 200;
 const CLOSING_INTERVAL: Millis = 10;
 
-/** Whether the run has left nothing behind: no timer, no connection, and no process of its program. */
-export const isClean = async ({ customLock }: Assignment): Promise<boolean> => {
-  if (customLock && processTable.statesOfGroup(process.pid).length > 1) return false;
+/** Whether the run has left nothing behind: no timer, no connection, and no child process. */
+export const isClean = async (): Promise<boolean> => {
   const isIdle = (): boolean => process.getActiveResourcesInfo().every((resource) => HARMLESS.includes(resource));
   for (let waited = 0; !isIdle(); waited += CLOSING_INTERVAL) {
     if (waited >= CLOSING_LIMIT) return false;

@@ -6,6 +6,7 @@ import { pause } from '../../model/deadline.ts';
 import { JOB } from '../../model/delivery.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
 import type { Millis } from '../../model/time.ts';
+import type { ProgramHost } from '../custom/connect.ts';
 import { EndedError } from '../custom/driver.ts';
 import type { ServiceProcess } from '../custom/service-process.ts';
 import type { Gates } from './gates.ts';
@@ -28,7 +29,10 @@ const [QUICK_RERUNS, SLOW_RERUN_PAUSE] = [8, 2_000];
 const [QUICK_STARTS, SLOW_START_PAUSE] = [20, 1_000];
 
 interface ServiceContext {
+  readonly host: ProgramHost;
   readonly gates: Gates;
+  /** Resolves when no fault stops the contender. */
+  readonly running: () => Promise<void>;
   /** Reports that the run may begin. */
   readonly ready: () => void;
   /** Reports that the command has ended, and is started again. */
@@ -50,16 +54,17 @@ interface LoadPace {
 const sendLoad = async (
   service: ServiceProcess,
   { rest, burst }: LoadPace,
-  { gates, started, stop, submitted }: ServiceContext,
+  { host, gates, running, started, stop, submitted }: ServiceContext,
 ): Promise<never> => {
   await started;
   await service.listening(stop);
   let reported: string | undefined;
   for (let calls = burst; ; calls = 1) {
+    await running();
     await gates.pass('acquire');
     stop.throwIfAborted();
     const [outcome] = await Promise.all(Array.from({ length: calls }, () => service.load((job) => stop.aborted || submitted(job))));
-    if (outcome !== undefined && outcome !== reported) process.stdout.write(`${outcome}\n`);
+    if (outcome !== undefined && outcome !== reported) host.log(`${outcome}\n`);
     reported = outcome;
     await pause(rest, stop);
   }
@@ -69,7 +74,11 @@ const sendLoad = async (
 const runCommand = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
   const { traits, source } = customLock;
   const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
-  await using running = await (await import('../custom/connect.ts')).startService(assignment, customLock, context.onDiscovery);
+  await using running = await (await import('../custom/connect.ts')).startService(
+    { ...assignment, host: context.host },
+    customLock,
+    context.onDiscovery,
+  );
   const { service } = running;
   const ended = new AbortController();
   const stop = AbortSignal.any([context.stop, ended.signal]);

@@ -14,6 +14,7 @@ import { behaviourOf } from './behaviour.ts';
 import { Gates } from './gates.ts';
 import { Loop } from './loop.ts';
 import { Recorder } from './recorder.ts';
+import { Suspension } from './suspension.ts';
 
 /** Everything takes a while, so that nothing happens at the same time as something else. */
 export const WORKLOAD: Workload = { contenders: 3, ttl: 1_000, hold: [20, 20], think: [7, 13], retry: [3, 5] };
@@ -58,6 +59,7 @@ export interface Actor {
   readonly gates: Gates;
   /** Runs the contender's loop until `stop`. */
   live(): Promise<void>;
+  readonly suspension: Suspension;
   readonly stop: AbortController;
   /** Tells it that the faults are healed. */
   recover(): void;
@@ -91,8 +93,9 @@ export class Stage implements AsyncDisposable {
     { workload = WORKLOAD, lock = this.lock, wrote = () => {} }: { workload?: Workload; lock?: Lock; wrote?: () => void } = {},
   ): Actor {
     const recorder = new Recorder(this.writer(name), this.clock, wrote);
-    recorder.watchGaps();
-    const gates = new Gates((line) => recorder.record(line));
+    const suspension = new Suspension();
+    recorder.watchGaps({ every: suspension.every });
+    const gates = new Gates((line) => recorder.record(line), suspension.over);
     const stop = new AbortController();
     let recover = (): void => {};
     const recovery = new Promise<void>((resolve) => {
@@ -112,6 +115,7 @@ export class Stage implements AsyncDisposable {
       gates,
       recovery,
       recorder,
+      running: suspension.over,
       stop: stop.signal,
     });
     const live = (): Promise<void> => {
@@ -121,11 +125,12 @@ export class Stage implements AsyncDisposable {
     };
     this.#open.push(recorder);
     this.#ends.push(() => {
+      suspension.end();
       stop.abort();
       gates.openAll();
       recover();
     });
-    return { gates, stop, recover, live };
+    return { gates, suspension, stop, recover, live };
   }
 
   /** Advances the fake clock, and runs all timers that are due. */

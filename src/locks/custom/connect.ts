@@ -15,7 +15,6 @@ import { ARRANGEMENTS, type LockServers, type TopologyKind } from '../../model/t
 import type { ClientAddresses, ClientSupport } from '../../servers/kind.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
-import { FAMILY_VARIABLE } from '../../servers/runtime/process-family.ts';
 import { AnsweringServer } from './answering-server.ts';
 import { type CustomLockOptions, ObservedCustomLock } from './custom-lock.ts';
 import { type AskerDriver, EndedError, type LockDriver } from './driver.ts';
@@ -26,6 +25,7 @@ import { oneAtATime } from './one-at-a-time.ts';
 import { OtherHolders } from './other-holders.ts';
 import { fillPlaceholders } from './placeholders.ts';
 import { ProgramDriver } from './program-driver.ts';
+import type { ProgramFamily } from './program-family.ts';
 import { ServiceProcess } from './service-process.ts';
 
 /** Every server runs when a run starts. */
@@ -47,7 +47,15 @@ const WARM_UP_RETRY: Millis = 100;
 const COOLDOWN_LIMIT: Millis = 5_000;
 const COOLDOWN_INTERVAL: Millis = 20;
 
+/** What a supervisor gives a contender for its program. */
+export interface ProgramHost {
+  readonly family: ProgramFamily;
+  /** Writes into the contender's log. */
+  readonly log: (text: string) => void;
+}
+
 interface ContenderContext {
+  readonly host: ProgramHost | undefined;
   readonly name: string;
   readonly incarnation: number;
   readonly history: string;
@@ -163,7 +171,14 @@ export const startWork = (contender: ContenderContext, lock: CustomLockAssignmen
 
 /** Starts a copy of a service. */
 export const startService = (
-  { name, history, logs = dirname(history), servers, workload }: ContenderContext & { readonly logs?: string },
+  {
+    name,
+    history,
+    logs = dirname(history),
+    servers,
+    workload,
+    host,
+  }: ContenderContext & { readonly logs?: string; readonly host: ProgramHost },
   lock: CustomLockAssignment,
   onDiscovery: () => void,
 ): Promise<{ readonly service: ServiceProcess } & AsyncDisposable> =>
@@ -174,7 +189,7 @@ export const startService = (
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
     const { environment, fill } = fillPlaceholders(lock, { servers, addresses });
     const service = open(
-      new ServiceProcess({
+      await ServiceProcess.start(host.family, {
         command: source.command.map(fill),
         load: source.service?.load && fill(source.service.load),
         port: copy.values['listen'],
@@ -251,7 +266,6 @@ const variablesOf = (
     LOCK_TTL_MS: String(ttl),
     CONTENDER: name,
     REDLOCK_CHAOS_EVENTS: workLog,
-    [FAMILY_VARIABLE]: process.env[FAMILY_VARIABLE] ?? '',
     ...(permits && { LOCK_PERMITS: String(permits) }),
     ...(oncePer && { LOCK_PERIOD_MS: String(oncePer.length), TIMER_OFFSET_MS: String(timer) }),
     ...(shared && { LOCK_SHARED: '1' }),
@@ -276,12 +290,16 @@ const startDriver = async (lock: CustomLockAssignment, contender: ContenderConte
       innerRelease: reentrant && (isPreflight ? 'after-exit' : 'before-enter'),
     });
   }
-  return new ProgramDriver({
+  if (!contender.host) throw new Error('a program needs a supervisor');
+  const program = await contender.host.family.start({
     command: commandWithHosts(hosts, source.command.map(fill)),
     environment: { ...environment, ...variablesOf(contender, lock, context), ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }) },
+    output: 'pipe',
+  });
+  return new ProgramDriver(program, {
     word: role.otherName ? undefined : word,
     lockName,
     hasNoReaders: !isPreflight && !readWrite,
-    log: (text) => void process.stdout.write(text),
+    log: contender.host.log,
   });
 };

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { ProgramDriver } from './program-driver.ts';
+import { ProgramProcess } from './program-process.ts';
 
 const NEVER = new AbortController().signal;
 
@@ -7,7 +8,8 @@ const NEVER = new AbortController().signal;
 const start = (first: string, answers: Readonly<Record<string, string>>): ProgramDriver => {
   const cases = Object.entries(answers).map(([line, answer]) => `'${line}') printf '${answer}';;`);
   const script = `printf '${first}'; while read -r line; do case $line in ${cases.join(' ')} *) echo "unexpected: $line"; exit;; esac; done`;
-  const driver = new ProgramDriver({ command: ['/bin/sh', '-c', script], environment: {}, word: 'k', lockName: 'k', log: () => {} });
+  const program = new ProgramProcess({ command: ['/bin/sh', '-c', script], environment: {}, output: 'pipe' }, 'test');
+  const driver = new ProgramDriver(program, { word: 'k', lockName: 'k', log: () => {} });
   onTestFinished(() => driver[Symbol.asyncDispose]());
   return driver;
 };

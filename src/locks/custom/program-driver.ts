@@ -1,20 +1,20 @@
 /**
  * Drives a custom lock that is a program. The program prints `try orders` before each attempt, and then `enter orders` or `refused orders REASON`.
  * After `try` and `enter` it waits for a line on standard input, which lets it acquire or release the lock. docs/lock-interface.md has the whole
- * protocol. This file runs the process, and passes each message to its asker.
+ * protocol. This file reads its output, and passes each message to its asker.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { type Contract, contractOfClaim, isMutex, MUTEX } from '../../model/contract.ts';
 import { within } from '../../model/deadline.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
+import { signalAll } from '../../servers/runtime/process-family.ts';
 import { EndedError, type LockDriver } from './driver.ts';
 import { OutputSplitter } from './line-splitter.ts';
 import { OutputTail } from './output-tail.ts';
 import { ProgramAsker } from './program-asker.ts';
 import { type ProgramMessage, parseMessage } from './program-message.ts';
-import { asRunningProgram } from './running-program.ts';
+import type { ProgramProcess } from './program-process.ts';
 
 /** A program may print without end. */
 const LOG_LIMIT = 4 * 1024 * 1024;
@@ -23,8 +23,6 @@ const SILENCE: Millis = 300;
 const TERMINATION_LIMIT: Millis = 300;
 
 export interface ProgramOptions {
-  readonly command: readonly string[];
-  readonly environment: Readonly<Record<string, string>>;
   /** The program's word for its lock, as in `enter orders`. Undefined in a preflight, which finds it out. */
   readonly word: string | undefined;
   /** `LOCK_KEY` in the program's environment: most programs use it as their word. */
@@ -37,7 +35,9 @@ export interface ProgramOptions {
 
 export class ProgramDriver implements LockDriver {
   readonly #options: ProgramOptions;
-  readonly #child: ChildProcess;
+  readonly #program: ProgramProcess;
+  /** Resolves when it has ended, and no child of it has its output any more. */
+  readonly #closed: Promise<void>;
   readonly #askers = new Map<number, ProgramAsker>();
   #word: string | undefined;
   #silence: NodeJS.Timeout | undefined;
@@ -50,12 +50,11 @@ export class ProgramDriver implements LockDriver {
   #unreadable: string | undefined;
   #contract: Contract = MUTEX;
 
-  constructor(options: ProgramOptions) {
+  constructor(program: ProgramProcess, options: ProgramOptions) {
     this.#options = options;
     this.#word = options.word;
-    const [program = '', ...rest] = options.command;
-    this.#child = asRunningProgram(spawn(program, rest, { env: { ...options.environment }, stdio: 'pipe' }));
-    const { stdin, stdout, stderr } = this.#child;
+    this.#program = program;
+    const { stdin, stdout, stderr } = program.leader;
     stdin?.on('error', () => {}); // a program that no longer reads is noticed by its next message, or by its end
     const lines = new OutputSplitter();
     stdout?.on('data', (chunk: Buffer) => {
@@ -67,13 +66,11 @@ export class ProgramDriver implements LockDriver {
       for (const line of errorLines.push(chunk)) this.#log(line);
       this.#flush();
     });
-    this.#child.once('error', (error: NodeJS.ErrnoException) =>
-      this.#end(error.code === 'ENOENT' ? `there is no program ${program}` : `it could not be started: ${error.message}`),
-    );
-    this.#child.once('close', (code, signal) => {
+    const closed = new Promise((resolve) => program.leader.once('close', resolve).once('error', resolve));
+    this.#closed = Promise.all([program.ended, closed]).then(([{ how }]) => {
       for (const line of [...errorLines.end(), ...lines.end()]) this.#log(line);
       this.#flush();
-      this.#end(signal === null ? `it ended with code ${code}` : `it was ended by ${signal}`);
+      this.#end(how);
     });
   }
 
@@ -95,9 +92,9 @@ export class ProgramDriver implements LockDriver {
     const asker =
       this.#askers.get(number) ??
       new ProgramAsker({
-        send: (line) => void this.#child.stdin?.write(`${line}\n`),
+        send: (line) => void this.#program.leader.stdin?.write(`${line}\n`),
         endError: () => this.#endError(),
-        hasExited: () => this.#endReason !== undefined || this.#child.exitCode !== null || this.#child.signalCode !== null,
+        hasExited: () => this.#endReason !== undefined || this.#program.hasEnded,
       });
     this.#askers.set(number, asker);
     return asker;
@@ -195,16 +192,12 @@ export class ProgramDriver implements LockDriver {
     this.#unwrittenLog = '';
   }
 
-  /**
-   * Standard input stays open: a program might take its end for a line, and go on. The program's own children end with the contender's process
-   * group.
-   */
+  /** Standard input stays open: a program might take its end for a line, and go on. Its family kills what outlasts this SIGTERM. */
   async [Symbol.asyncDispose](): Promise<void> {
     clearTimeout(this.#silence);
-    if (this.#endReason !== undefined) return;
-    const closed = new Promise((resolve) => this.#child.once('close', resolve));
-    this.#child.kill();
-    await within(TERMINATION_LIMIT, 'the program ending', closed).catch(() => {});
-    this.#child.kill('SIGKILL');
+    const { pid } = this.#program;
+    if (this.#endReason !== undefined || pid === undefined) return;
+    signalAll([pid], 'SIGTERM');
+    await within(TERMINATION_LIMIT, 'the program ending', this.#closed).catch(() => {});
   }
 }

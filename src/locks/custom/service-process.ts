@@ -1,6 +1,5 @@
 /** Runs one copy of a service, and sends it the requests of `--load`. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
@@ -9,10 +8,10 @@ import { pause } from '../../model/deadline.ts';
 import { JOB } from '../../model/delivery.ts';
 import { LISTEN, SERVICE_START_LIMIT } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
-import { endFamily, ownFamily } from '../../servers/runtime/process-family.ts';
 import { EndedError } from './driver.ts';
 import { OutputTail } from './output-tail.ts';
-import { asRunningProgram } from './running-program.ts';
+import type { ProgramFamily } from './program-family.ts';
+import type { ProgramProcess } from './program-process.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
 const QUOTED_BYTES = 2_000;
@@ -24,7 +23,7 @@ export interface ServiceProcessOptions {
   /** The value of `{listen}`, if it has one. */
   readonly port: string | undefined;
   readonly environment: Readonly<Record<string, string>>;
-  /** The service writes to this file itself. Lines in a pipe would stay unread while its contender is stopped. */
+  /** The service writes to this file itself. So its lines are there at once, also on a busy machine. */
   readonly output: string;
 }
 
@@ -43,20 +42,24 @@ export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
 export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
   readonly #output: number;
-  readonly #child: ChildProcess;
+  readonly #family: ProgramFamily;
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
 
-  constructor(options: ServiceProcessOptions) {
+  static async start(family: ProgramFamily, options: ServiceProcessOptions): Promise<ServiceProcess> {
+    const output = openSync(options.output, 'a+');
+    const program = await family.start({ ...options, output }).catch((error: unknown) => {
+      closeSync(output);
+      throw error;
+    });
+    return new ServiceProcess(family, program, output, options);
+  }
+
+  private constructor(family: ProgramFamily, program: ProgramProcess, output: number, options: ServiceProcessOptions) {
     this.#options = options;
-    this.#output = openSync(options.output, 'a+');
-    const [program = '', ...words] = options.command;
-    // Standard input stays open: some services end with it.
-    this.#child = asRunningProgram(spawn(program, words, { env: options.environment, stdio: ['pipe', this.#output, this.#output] }));
-    this.ended = once(this.#child, 'exit').then(
-      ([code, signal]) => this.#throwEnded(signal === null ? `it ended with code ${code}` : `it was ended by ${signal}`, code ?? undefined),
-      (error: Error) => this.#throwEnded(`it could not be started: ${error.message}`),
-    );
+    this.#family = family;
+    this.#output = output;
+    this.ended = program.ended.then(({ how, code }) => this.#throwEnded(how, code));
     this.ended.catch(() => {});
   }
 
@@ -83,7 +86,7 @@ export class ServiceProcess implements AsyncDisposable {
     const { load, environment } = this.#options;
     if (load === undefined) return undefined;
     const job = newJobNumber();
-    const child = spawn('/bin/sh', ['-c', load.replaceAll(JOB, job)], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = await this.#family.startCommand(load.replaceAll(JOB, job), environment);
     let printed = '';
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (chunk: Buffer) => {
@@ -97,7 +100,7 @@ export class ServiceProcess implements AsyncDisposable {
 
   /** No SIGTERM: a graceful shutdown would cut holds short, and the test is over. All that it has started ends too, as in a container. */
   async [Symbol.asyncDispose](): Promise<void> {
-    endFamily(ownFamily());
+    this.#family.end();
     await this.ended.catch(() => {});
     closeSync(this.#output);
   }

@@ -266,7 +266,6 @@ export class Conductor implements Disposable {
       environment: contenderEnvironment(deployment),
       doing: this.#options.progress.doing,
       logs: folder.logs,
-      isCustomLock: plan.lock.customLock !== undefined,
       pool: this.#options.pool,
     });
   }

@@ -10,6 +10,7 @@ import { until } from '../../model/deadline.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
 import { withCluster } from '../../servers/cluster.fixture.ts';
+import { processTable } from '../../servers/runtime/process-table.ts';
 import { checkFault } from '../faults/catalogue.ts';
 import { expectProof } from '../faults/expect-proof.fixture.ts';
 import type { FaultContext } from '../faults/fault.ts';
@@ -40,6 +41,7 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
         clock,
         logs: folder,
         clockSteps: true,
+        customLock: script === undefined ? undefined : 'program',
         onWrite: () => watch.look(),
         mayEnd: () => true,
       });
@@ -101,18 +103,30 @@ it('stop-contender: every process of the group, and not where it goes on', { tag
 
 it('stop-contender: also the next incarnation, where the program had just ended', () =>
   withContender(async (field, contenders) => {
+    const hasProgram = (): boolean => contenders.states('c1').length > 1;
+    await until(30_000, 'its program', async () => hasProgram() || undefined);
     // Until this process yields, it cannot hear of the end.
-    while (contenders.states('c1').length > 0);
+    while (hasProgram());
     contenders.stop('c1');
     await field.next((event) => event.type === 'death', 30_000);
     const states = await until(30_000, 'c1 being stopped', async () => {
       const now = contenders.states('c1');
-      return now.includes('T') ? now : undefined;
+      return now[0] === 'T' && now.every((state) => state === 'T') ? now : undefined;
     });
-    expect(states).toEqual(['T']);
+    expect(states).toContain('T');
     contenders.resume('c1');
     await field.next((event) => event.type === 'started' && event.incarnation === 2, 30_000);
   }, 'sleep 1'));
+
+it('the death of a supervisor is a failure, and ends its programs', () =>
+  withContender(async (field, contenders) => {
+    const program = await until(30_000, 'its program', () => contenders.programOf('c1'));
+    const started = await field.next((event) => event.type === 'started', 30_000);
+    process.kill(started.type === 'started' ? started.pid : Number.NaN, 'SIGKILL');
+    await field.next((event) => event.type === 'death', 30_000);
+    expect(contenders.failures).toEqual([expect.stringMatching(/^c1: it was ended by SIGKILL, and no fault did it/)]);
+    await expect.poll(() => processTable.startOf(program), { timeout: 30_000 }).toBeUndefined();
+  }, 'exec sleep 600'));
 
 it('kill-contender: gone, and back as its next incarnation; not where somebody starts it again', async () => {
   await withContender(async (field) => {

@@ -1,10 +1,11 @@
 /** The contenders of a run: starts, gates and stops them, and records their deaths. */
 
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Assignment } from '../../locks/contender/protocol.ts';
 import type { ClientTraffic } from '../../model/client-traffic.ts';
-import type { ReportedTraits } from '../../model/custom-lock.ts';
+import type { ReportedTraits, Source } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
 import { CrashError, InfrastructureError } from '../../model/errors.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
@@ -15,9 +16,12 @@ import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/
 import { connectionsOfGroups } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
 import type { ContenderControl, GateState } from '../faults/contender-control.ts';
+import { Contender } from './contender.ts';
 import { ContenderClocks } from './contender-clocks.ts';
-import { ContenderProcess } from './contender-process.ts';
-import type { TestbedPool } from './testbed-pool.ts';
+import type { ContenderHost, HostListener } from './contender-host.ts';
+import { OwnProcess } from './own-process.ts';
+import { Supervisor } from './supervisor.ts';
+import { TestbedPool } from './testbed-pool.ts';
 import { checkDeath } from './unreached-copy.ts';
 
 /** Generous, for busy machines. */
@@ -50,16 +54,18 @@ export interface ContendersOptions {
   readonly onWrite: () => void;
   /** Whether the program of a custom lock may end now, to be restarted as by a supervisor. `wasAcquiring`: it was waiting for the lock. */
   readonly mayEnd?: (wasAcquiring: boolean) => boolean;
-  /** The lock is a custom lock. */
-  readonly isCustomLock?: boolean;
+  /** Absent for a built-in lock. */
+  readonly customLock?: Source['kind'] | undefined;
   /** Has processes of earlier runs. */
   readonly pool?: TestbedPool | undefined;
 }
 
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
-  readonly #members: ContenderProcess[] = [];
+  readonly #members: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
+  readonly #pool: TestbedPool;
+  #supervisor: Supervisor | undefined;
   #assignmentOf: AssignmentOf | undefined;
   /** Known once the contenders have their assignments. */
   #workload: Pick<Assignment['workload'], 'roles'> = {};
@@ -77,24 +83,21 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   constructor(options: ContendersOptions) {
     this.#options = options;
+    this.#pool = options.pool ?? new TestbedPool(1);
     if (options.clockSteps) this.#clocks = new ContenderClocks(options.project);
   }
 
-  /** Starts the process. It connects when it gets its assignment. */
+  /** It connects when it gets its assignment. */
   launch(name: string): void {
     this.#start(name, 1);
   }
 
-  #start(name: string, incarnation: number): ContenderProcess {
-    const { project, logs, environment, writer, clock, onWrite: wrote, pool } = this.#options;
-    const member = new ContenderProcess({
+  #start(name: string, incarnation: number): Contender {
+    const { writer, clock, onWrite: wrote } = this.#options;
+    const member = new Contender({
       name,
       incarnation,
-      project,
-      log: join(logs, `${name}.log`),
-      environment,
-      controls: this.#clocks?.fileOf(name),
-      pool,
+      openHost: (listener) => this.#openHost(name, listener),
       onWrite: wrote,
       onProgramEnd: (wasAcquiring) => this.#acceptProgramEnd(name, incarnation, wasAcquiring),
       onDeath: (code, signal) => {
@@ -105,6 +108,16 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     });
     this.#members.push(member);
     return member;
+  }
+
+  /** Signals must reach a lock that runs inside its contender, so each of those has a process. */
+  #openHost(name: string, listener: HostListener): ContenderHost {
+    const { project, logs, environment, customLock } = this.#options;
+    const start = { project, log: join(logs, `${name}.log`), environment, controls: this.#clocks?.fileOf(name) };
+    if (customLock !== 'program') return new OwnProcess(start, this.#pool.contenders, listener);
+    appendFileSync(start.log, ''); // it may be read before the program prints
+    if (!this.#supervisor?.isAlive) this.#supervisor = new Supervisor(start, this.#pool.supervisors);
+    return this.#supervisor.open(start, listener);
   }
 
   /** Replaces a contender whose program has ended, unless the run is finishing. @returns false if that end is a failure of the run */
@@ -123,7 +136,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     await Promise.all(this.#members.map((member) => this.#connect(member, assignmentOf(member.name, member.incarnation), signal)));
   }
 
-  async #connect(member: ContenderProcess, assignment: Assignment, signal: AbortSignal): Promise<void> {
+  async #connect(member: Contender, assignment: Assignment, signal: AbortSignal): Promise<void> {
     const what = `contender ${member.name} connecting`;
     this.#workload = assignment.workload;
     {
@@ -176,12 +189,11 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const member = this.#living(name);
     if (!member) return;
     const set = member.ask((id) => ({ type: 'gate', id, asker: name, gate, closed, ...(atMost !== undefined && { atMost }) }));
-    const isStopped = (): boolean => member.pid !== undefined && processTable.stateOf(member.pid) === 'T';
     // A stopped contender reads the message when it continues, before anything else; a blocked one when its event loop is free.
-    if (isStopped()) return;
+    if (member.host.isStopped) return;
     const blocked = Math.max(0, millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()));
     await within(blocked + GATE_LIMIT, `contender ${name} closing or opening its ${gate} gate`, set).catch((error: unknown) => {
-      if (!isStopped()) throw error;
+      if (!member.host.isStopped) throw error;
     });
   }
 
@@ -191,47 +203,46 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return reply?.type === 'cancelled' && reply.found;
   }
 
-  /** The process of a contender, or of one of its askers. */
-  #living(name: string): ContenderProcess | undefined {
+  /** By its name, or that of one of its askers. */
+  #living(name: string): Contender | undefined {
     return this.#members.find((member) => member.name === processOf(name) && member.alive);
   }
 
   states(name: string): readonly string[] {
-    const member = this.#living(name);
-    if (member?.pid === undefined) return [];
-    const ofStrays = member.stoppedStrays.flatMap((pid) => processTable.stateOf(pid) ?? []).filter((state) => state !== 'Z');
-    return [...processTable.statesOfGroup(member.pid), ...ofStrays];
+    return this.#living(name)?.host.states() ?? [];
   }
 
   /** On a busy machine, a program that works gets little CPU time, and waits for more. */
   isRunnable(name: string): boolean {
-    const group = this.#living(name)?.pid;
-    return group !== undefined && processTable.isRunnable(group);
+    const { group, pid } = this.#living(name)?.host ?? {};
+    return [...new Set([group, pid])].some((leader) => leader !== undefined && processTable.isRunnable(leader));
   }
 
-  /** CPU time of all processes that the contender has started. */
+  /** CPU time of its program's processes. */
   cpu(name: string): Millis {
-    const group = this.#living(name)?.pid;
+    const group = this.#living(name)?.host.group;
     return group === undefined ? 0 : processTable.cpuOfMembers(group);
   }
 
   /** By contender: the remote addresses of its programs' connections, as `host:port`. Undefined if this machine does not tell. */
   async connections(): Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined> {
     // A built-in lock starts no program.
-    if (this.#options.isCustomLock === false) return new Map();
-    const living = this.#members.flatMap(({ name, alive, pid }) => (alive && pid !== undefined ? [[name, pid] as const] : []));
-    const connected = await connectionsOfGroups(living.map(([, pid]) => pid));
-    return connected && new Map(living.map(([name, pid]) => [name, connected.get(pid) ?? new Set()]));
+    if (!this.#options.customLock) return new Map();
+    const living = this.#members.flatMap(({ name, alive, host: { group } }) =>
+      alive && group !== undefined ? [[name, group] as const] : [],
+    );
+    const connected = await connectionsOfGroups(living.map(([, group]) => group));
+    return connected && new Map(living.map(([name, group]) => [name, connected.get(group) ?? new Set()]));
   }
 
   stop(name: string): void {
     this.#stopped.add(name);
-    this.#living(name)?.signal('SIGSTOP');
+    this.#living(name)?.host.signal('SIGSTOP');
   }
 
   resume(name: string): void {
     this.#stopped.delete(name);
-    this.#living(name)?.signal('SIGCONT');
+    this.#living(name)?.host.signal('SIGCONT');
   }
 
   async kill(name: string, reason: string): Promise<void> {
@@ -240,7 +251,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     this.#stopped.delete(name);
     // After the kill, nobody could say any more whether its program was in the critical section.
     const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
-    if (this.#options.isCustomLock) await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
+    if (this.#options.customLock) await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
     // Its program may have ended meanwhile, and been started again.
     await this.#kill(this.#living(name) ?? member, reason);
     const { trafficOf } = this;
@@ -303,7 +314,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   async checkClock(name: string): Promise<void> {
-    const group = this.#living(name)?.pid;
+    const group = this.#living(name)?.host.group;
     if (group !== undefined) await this.#clocks?.checkProgram(name, group);
   }
 
@@ -317,14 +328,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     await this.#end(limit, (member) => this.#kill(member, `did not end within ${limit} ms`));
   }
 
-  async #end(limit: Millis, late: (member: ContenderProcess) => Promise<void>): Promise<void> {
+  async #end(limit: Millis, late: (member: Contender) => Promise<void>): Promise<void> {
     this.#finishing = true;
     for (const member of this.#members) member.tell({ type: 'stop' });
     await Promise.all(this.#members.map((member) => within(limit, member.name, member.ended).catch(() => late(member))));
   }
 
   /** The `kill` line is written before the signal is sent: until then the contender was certainly alive. */
-  async #kill(member: ContenderProcess, reason: string): Promise<void> {
+  async #kill(member: Contender, reason: string): Promise<void> {
     if (!member.alive) return;
     const { writer, clock } = this.#options;
     for (const contender of this.#askersOf(member.name))
@@ -343,6 +354,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#members.map((member) => member.kill()));
+    await this.#supervisor?.[Symbol.asyncDispose]();
+    if (!this.#options.pool) await this.#pool[Symbol.asyncDispose]();
     this.#clocks?.[Symbol.dispose]();
   }
 }

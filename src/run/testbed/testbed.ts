@@ -21,8 +21,7 @@ import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
 
-export interface TestbedOptions
-  extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'isCustomLock' | 'pool'> {
+export interface TestbedOptions extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'pool'> {
   /** The servers outlive the test bed, so that their logs can be saved. The caller removes them. */
   readonly runtime: Runtime;
   readonly servers: ClusterPlan;
@@ -79,7 +78,14 @@ export class Testbed implements AsyncDisposable {
     const { runtime, servers, history, origin, signal, doing, program } = options;
     const { writer, clock, watch } = history;
     const resources = program && new CopyResources(program, runtime.project);
-    const contenders = new Contenders({ ...options, project: runtime.project, writer, clock, onWrite: () => watch.look() });
+    const contenders = new Contenders({
+      ...options,
+      customLock: program?.source.kind,
+      project: runtime.project,
+      writer,
+      clock,
+      onWrite: () => watch.look(),
+    });
     let cluster: Cluster | undefined;
     try {
       for (const name of options.contenders) contenders.launch(name);
@@ -117,7 +123,7 @@ export class Testbed implements AsyncDisposable {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
-    const mayStay = pool !== undefined && !clockSteps && customLock?.source.kind !== 'module';
+    const mayStay = pool !== undefined && !clockSteps && !customLock;
     const copies = this.#copies;
     for (const name of this.#options.tap.contenders) copies.set(name, await this.#resources?.create(name));
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);

@@ -41,8 +41,9 @@ export const endHost = async ({ owner }: Leftover): Promise<void> => {
   await until(GONE_LIMIT, `process ${pid} ending`, async () => ownerState(owner) === 'dead' || undefined);
 };
 
-/** The last argument of a contender's command line is its run's mark. */
-const markOfContender = (command: string): OwnerMark | undefined => readMark(/contender\/main\.[jt]s (\S+)\s*$/.exec(command)?.[1] ?? '');
+/** The last argument of a contender, of a supervisor and of the shell that waits for a program is the mark of its run. */
+const markOfContender = (command: string): OwnerMark | undefined =>
+  readMark(/(?:contender\/(?:main|supervisor)\.[jt]s|REDLOCK_CHAOS_START.*exit \$\?) (\S+)\s*$/.exec(command)?.[1] ?? '');
 
 const contenders = (): Leftover[] =>
   [...processTable.commands()].flatMap(([pid, command]) => {

@@ -27,6 +27,7 @@ type ProgramName =
   | 'bin/redlock-chaos'
   | 'bin/run-for-test'
   | 'src/locks/contender/main'
+  | 'src/locks/contender/supervisor'
   | 'src/locks/contender/clock-steps'
   | 'src/cli/server-host/main'
   | 'src/servers/tap-thread'

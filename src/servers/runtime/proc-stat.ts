@@ -1,5 +1,5 @@
 /** Reads /proc/<pid>/stat of a process. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { Millis } from '../../model/time.ts';
 
 /** USER_HZ is 100 on all current architectures. */
@@ -31,6 +31,18 @@ export const cpuIn = (stat: string): Millis =>
   fieldsOf(stat)
     .slice(11, 15)
     .reduce((sum, field) => sum + Number(field), 0);
+
+const HAS_PROC = existsSync('/proc/self/stat');
+
+/** Whether all its threads have ended, also if its parent has not heard of that yet. False without /proc. */
+export const hasJustEnded = (pid: number): boolean => {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    return stateIn(stat) === 'Z' && threadCountIn(stat) <= 1;
+  } catch {
+    return HAS_PROC;
+  }
+};
 
 /** Undefined if there is no such process, or no /proc. */
 export const procStat = (pid: number): ProcStat | undefined => {

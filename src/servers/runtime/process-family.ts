@@ -41,15 +41,8 @@ export const newMark = (): string => {
 /** A shell command that gives a process the mark of the variable as its limit. Without `prlimit`, the variable is the only mark. */
 export const markingCommand = (pid: string): string => `prlimit --pid ${pid} --locks="$${FAMILY_VARIABLE}:" 2>/dev/null`;
 
-let isMarked = false;
-
-/** The family that this process leads. The first call marks it, so it must come before a program is started. */
-export const ownFamily = (): Family => {
-  const mark = process.env[FAMILY_VARIABLE];
-  if (mark !== undefined && !isMarked) spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
-  isMarked = true;
-  return { mark, group: process.pid };
-};
+/** Marks this process, which must come before it starts another. */
+export const markOwnProcess = (): void => void spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
 
 const procFile = (pid: number, name: string): string => {
   try {
@@ -97,6 +90,12 @@ export const stopFamily = (family: Family, since = OWN_START): number[] => {
   }
   return stopped;
 };
+
+/** The states of a group's processes and of some strays, one letter each as in proc(5). */
+export const statesOf = (group: number | undefined, strays: readonly number[]): string[] => [
+  ...(group === undefined ? [] : processTable.statesOfGroup(group)),
+  ...strays.flatMap((pid) => processTable.stateOf(pid) ?? []).filter((state) => state !== 'Z'),
+];
 
 /** Kills all members but this process. They are stopped first, so that none loses its parent or reacts to the death of another. */
 export const endFamily = (family: Family, since?: number): void => signalAll(stopFamily(family, since), 'SIGKILL');

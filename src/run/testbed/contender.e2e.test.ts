@@ -7,8 +7,13 @@ import type { Assignment } from '../../locks/contender/protocol.ts';
 import { newOrigin } from '../../model/time.ts';
 import { withCluster } from '../../servers/cluster.fixture.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import { ContenderProcess } from './contender-process.ts';
-import { TestbedPool } from './testbed-pool.ts';
+import { Contender } from './contender.ts';
+import type { HostListener } from './contender-host.ts';
+import { NodeProcesses } from './node-processes.ts';
+import { OwnProcess } from './own-process.ts';
+
+const ownProcess = (log: string, processes: NodeProcesses) => (listener: HostListener) =>
+  new OwnProcess({ project: 'redlock-chaos-test', log, environment: {}, controls: undefined }, processes, listener);
 
 /** Keeps this process from everything else until the last thread of that one has ended: then its end and its last words are there at once. */
 const standUntilEnded = (pid: number | undefined): void => {
@@ -19,14 +24,11 @@ it('has ended in order where its end is seen before its last words are read', as
   await withCluster('local', { topologies: ['single'], apart: [] }, async (cluster) => {
     const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
     const deaths: string[] = [];
-    const start = async (name: string, wrote: () => void): Promise<ContenderProcess> => {
-      const contender = new ContenderProcess({
+    const start = async (name: string, wrote: () => void): Promise<Contender> => {
+      const contender = new Contender({
         name,
         incarnation: 1,
-        project: 'redlock-chaos-test',
-        log: join(folder, `${name}.log`),
-        environment: {},
-        controls: undefined,
+        openHost: ownProcess(join(folder, `${name}.log`), new NodeProcesses('main')),
         onWrite: wrote,
         onProgramEnd: () => false,
         onDeath: () => deaths.push(name),
@@ -58,11 +60,11 @@ it('has ended in order where its end is seen before its last words are read', as
         if (!ending) return;
         ending = false;
         second.tell({ type: 'stop' });
-        standUntilEnded(second.pid);
+        standUntilEnded(second.host.pid);
       });
       first.tell({ type: 'stop' });
       ending = true;
-      standUntilEnded(first.pid);
+      standUntilEnded(first.host.pid);
       await Promise.all([first.ended, second.ended]);
       expect([first.failure, second.failure]).toEqual([undefined, undefined]);
       expect([first.count, second.count]).toEqual([expect.any(Number), expect.any(Number)]);
@@ -77,26 +79,16 @@ describe('a process that may stay', () => {
   const workload = { contenders: 1, ttl: 500, hold: [1, 1], think: [1, 1], retry: [1, 1] } as const;
 
   /** Runs a contender until it has entered, and resolves when its process has ended or is ready for another run. */
-  const runOnce = async (
-    cluster: Cluster,
-    folder: string,
-    name: string,
-    pool: TestbedPool,
-    last?: ContenderProcess,
-  ): Promise<ContenderProcess> => {
+  const runOnce = async (cluster: Cluster, folder: string, name: string, pool: NodeProcesses, last?: Contender): Promise<Contender> => {
     const history = join(folder, `${name}.jsonl`);
     let hasEntered = (): void => {};
     const entered = new Promise<void>((resolve) => {
       hasEntered = resolve;
     });
-    const contender = new ContenderProcess({
+    const contender = new Contender({
       name,
       incarnation: 1,
-      project: 'redlock-chaos-test',
-      log: join(folder, `${name}.log`),
-      environment: {},
-      controls: undefined,
-      pool,
+      openHost: ownProcess(join(folder, `${name}.log`), pool),
       onWrite: () => {
         if (readFileSync(history, 'utf8').includes('"enter"')) hasEntered();
       },
@@ -138,11 +130,11 @@ describe('a process that may stay', () => {
       try {
         let pid: number | undefined;
         {
-          await using pool = new TestbedPool(1);
+          await using pool = new NodeProcesses('main');
           const first = await runOnce(cluster, folder, 'c1', pool);
           const second = await runOnce(cluster, folder, 'c2', pool, first);
-          pid = first.pid;
-          expect(second.pid).toBe(pid);
+          pid = first.host.pid;
+          expect(second.host.pid).toBe(pid);
         }
         expect(existsSync(`/proc/${pid}`)).toBe(false);
       } finally {

@@ -1,0 +1,100 @@
+/** Starts the processes of one contender, and stops or ends them together, with all that they have started. */
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import type { Readable } from 'node:stream';
+import { procStat } from '../../servers/runtime/proc-stat.ts';
+import { FAMILY_VARIABLE, signalAll, stopFamily } from '../../servers/runtime/process-family.ts';
+import { ProgramProcess, type ProgramStart } from './program-process.ts';
+
+export interface ProgramFamilyOptions {
+  readonly mark: string;
+  /** Names the run in the table of processes. */
+  readonly label: string;
+  /** Resolves when no fault stops the contender. */
+  readonly running: () => Promise<void>;
+  /** Gets the process group of each program that starts. */
+  readonly onStart: (group: number) => void;
+}
+
+export class ProgramFamily {
+  readonly #options: ProgramFamilyOptions;
+  /** The process groups of the commands that run beside the program. */
+  readonly #commands = new Set<number>();
+  #program: ProgramProcess | undefined;
+  /** No member has started earlier, in ticks since boot. */
+  #since: number | undefined;
+  /** What a fault has stopped, with negative ids for groups. */
+  #stopped: readonly number[] = [];
+  #isClosed = false;
+
+  constructor(options: ProgramFamilyOptions) {
+    this.#options = options;
+  }
+
+  get program(): ProgramProcess | undefined {
+    return this.#program;
+  }
+
+  /** Ends what an earlier program has left. @throws after `close` */
+  async start({ environment, ...start }: ProgramStart): Promise<ProgramProcess> {
+    await this.#mayStart();
+    this.end();
+    const program = new ProgramProcess({ ...start, environment: this.#marked(environment) }, this.#options.label);
+    this.#program = program;
+    const { pid } = program.leader;
+    if (pid === undefined) return program;
+    this.#since ??= Number(procStat(pid)?.startedAt ?? 0);
+    this.#options.onStart(pid);
+    return program;
+  }
+
+  /** Runs a shell command beside the program. @throws after `close` */
+  async startCommand(script: string, environment: ProgramStart['environment']): Promise<ChildProcessByStdio<null, Readable, Readable>> {
+    await this.#mayStart();
+    const child = spawn('/bin/sh', ['-c', script], { env: this.#marked(environment), detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const { pid } = child;
+    if (pid !== undefined) {
+      this.#commands.add(pid);
+      child.once('close', () => this.#commands.delete(pid));
+    }
+    return child;
+  }
+
+  /** @returns the stopped processes outside the program's group */
+  stop(): readonly number[] {
+    const groups = [...this.#commands].map((pid) => -pid);
+    signalAll(groups, 'SIGSTOP');
+    const members = this.#program ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#since) : [];
+    this.#stopped = [...groups, ...members];
+    return members.filter((pid) => pid > 0);
+  }
+
+  resume(): void {
+    signalAll(this.#stopped, 'SIGCONT');
+    this.#stopped = [];
+  }
+
+  /** All are stopped first, so that none loses its parent or reacts to the death of another. */
+  end(): void {
+    this.stop();
+    signalAll(this.#stopped, 'SIGKILL');
+    this.#stopped = [];
+    this.#program = undefined;
+  }
+
+  /** Ends all, and starts no more. Resolves when the program has ended. */
+  async close(): Promise<void> {
+    const program = this.#program;
+    this.#isClosed = true;
+    this.end();
+    await program?.ended;
+  }
+
+  async #mayStart(): Promise<void> {
+    await this.#options.running();
+    if (this.#isClosed) throw new Error('its contender has ended');
+  }
+
+  #marked(environment: ProgramStart['environment']): ProgramStart['environment'] {
+    return { ...environment, [FAMILY_VARIABLE]: this.#options.mark };
+  }
+}

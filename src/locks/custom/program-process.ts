@@ -1,0 +1,105 @@
+/**
+ * One start of the user's command, in a process group of its own. A shell leads that group and waits for the program, since a leader could not call
+ * setsid(2).
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { constants } from 'node:os';
+import type { Readable } from 'node:stream';
+import { hasJustEnded } from '../../servers/runtime/proc-stat.ts';
+import { markingCommand } from '../../servers/runtime/process-family.ts';
+
+export interface ProgramStart {
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** A pipe, or the descriptor of a file. Standard input is a pipe that stays open: some programs end with it. */
+  readonly output: 'pipe' | number;
+}
+
+export interface ProgramEnd {
+  /** Such as `it ended with code 1`. */
+  readonly how: string;
+  readonly code?: number;
+}
+
+/** It keeps the command out of the leader's command line, where `pkill -f` would find it twice. */
+const START_VARIABLE = 'REDLOCK_CHAOS_START';
+/**
+ * The shells report on descriptor 4: first the program's process id, and at its end the signal that has killed it, if one did. Bash names that signal
+ * only outside its POSIX mode.
+ */
+const LEADER = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec /bin/sh -c "$${START_VARIABLE}" 2>&3 3>&-); exit $?`;
+const MISSING = 'missing';
+/** A shell adds it to the number of a signal. */
+const SIGNALLED = 128;
+
+const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** A shell may drop a variable such as `spring.redis.host`, and macOS hides those of its linker from system programs. */
+const survivesShell = (name: string): boolean => /^[a-z_]\w*$/i.test(name) && !name.startsWith('DYLD_');
+
+const startScript = ({ command, environment }: ProgramStart): string => {
+  const [program = ''] = command;
+  const others = Object.entries(environment).flatMap(([name, value]) => (survivesShell(name) ? [] : `${name}=${value}`));
+  // `env` would take such a program for a variable.
+  const words = others.length > 0 ? ['/usr/bin/env', ...others, ...(program.includes('=') ? ['nice', '-n0'] : []), ...command] : command;
+  return [
+    `unset ${START_VARIABLE}`,
+    `command -v -- ${quoted(program)} >/dev/null || { echo ${MISSING} >&4; exit; }`,
+    markingCommand('$$'),
+    'echo $$ >&4',
+    `exec ${words.map(quoted).join(' ')} 4>&-`,
+  ].join('\n');
+};
+
+export class ProgramProcess {
+  /** It has the program's standard streams. */
+  readonly leader: ChildProcess;
+  /** A child of the program may keep its output open for longer. */
+  readonly ended: Promise<ProgramEnd>;
+  #report = '';
+  #hasEnded = false;
+
+  /** `label`: the last word of the leader's command line. */
+  constructor(start: ProgramStart, label: string) {
+    const { command, environment, output } = start;
+    const leader = spawn('/bin/sh', ['-c', LEADER, label], {
+      env: { ...environment, [START_VARIABLE]: startScript(start) },
+      detached: true,
+      stdio: ['pipe', output, output, 'ignore', 'pipe'],
+    });
+    this.leader = leader;
+    const reports = leader.stdio?.[4] as Readable | undefined;
+    reports?.on('data', (chunk: Buffer) => {
+      this.#report += chunk;
+    });
+    const reported = new Promise((resolve) => reports?.once('close', resolve));
+    this.ended = new Promise((resolve) => {
+      leader.once('error', ({ message }) => {
+        this.#hasEnded = true;
+        resolve({ how: `it could not be started: ${message}` });
+      });
+      leader.once('exit', (code, signal) => {
+        this.#hasEnded = true;
+        resolve(reported.then(() => this.#endOf(command[0] ?? '', code ?? 0, signal)));
+      });
+    });
+  }
+
+  /** Undefined before the program runs, and after its end. */
+  get pid(): number | undefined {
+    return this.#hasEnded ? undefined : Number.parseInt(this.#report, 10) || undefined;
+  }
+
+  /** On a busy machine the leader reports that late, so the system is asked too. */
+  get hasEnded(): boolean {
+    return this.#hasEnded || (this.pid !== undefined && hasJustEnded(this.pid));
+  }
+
+  #endOf(program: string, code: number, leadersSignal: string | null): ProgramEnd {
+    const [first, wordsOfSignal] = this.#report.split('\n');
+    if (first === MISSING) return { how: `there is no program ${program}` };
+    const reportedSignal = wordsOfSignal && Object.entries(constants.signals).find(([, number]) => number === code - SIGNALLED)?.[0];
+    const signal = leadersSignal ?? reportedSignal;
+    return signal ? { how: `it was ended by ${signal}` } : { how: `it ended with code ${code}`, code };
+  }
+}
