@@ -67,7 +67,7 @@ export interface Application extends ApplicationTraits {
   readonly period: Millis | undefined;
 }
 
-type LeaseTiming = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
+export type LeaseTiming = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
 
 /** Where no lease was measured, a holder is watched for this long. */
 const LEAST_PATIENCE: Millis = 8_000;

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import type { Source } from '../../model/custom-lock.ts';
+import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -81,13 +81,18 @@ interface LoadContext {
   /** The scenarios that will be run, if they fit. Absent: not known yet. */
   readonly scenarios?: readonly Scenario[];
   readonly pool?: TestbedPool | undefined;
+  /** Gets the likely result before a long wait, unless runs would share their servers with the preflight. */
+  readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   readonly say: (line: string) => void;
   readonly doing: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
-export const loadCustomLock = async (source: Source, flags: RunFlags, context: LoadContext): Promise<LockDefinition> => {
-  const { pool, say, doing, signal } = context;
+export const loadCustomLock = async (source: Source, flags: RunFlags, context: LoadContext): Promise<LockDefinition> =>
+  customLockDefinition(await observeCustomLock(source, flags, context));
+
+export const observeCustomLock = async (source: Source, flags: RunFlags, context: LoadContext): Promise<CustomLock> => {
+  const { pool, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
   const named = usersServersIn(flags, source);
@@ -104,30 +109,29 @@ export const loadCustomLock = async (source: Source, flags: RunFlags, context: L
   // The preflight never uses external servers: the lock might change other keys on them.
   const mode = await modeFor(infra, { say, signal, publishAddress, composeFile: flags.composeFile });
   const deployment = { mode, publishAddress };
-  return customLockDefinition(
-    await observeOnUsedServers(source, on, {
-      compose,
-      deployment,
-      environment,
-      contract: contractIn(flags),
-      ttl: flags.ttl,
-      stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
-      pool,
-      say,
-      doing,
-      signal,
-      // The run will use this many external servers. The preflight starts as many of its own, and allows the lock no key but LOCK_KEY.
-      ...(externalServers > 0 && { confinedOn: externalServers }),
-    }),
-  );
+  return await observeOnUsedServers(source, on, {
+    ...(externalServers === 0 && { onForecast }),
+    compose,
+    deployment,
+    environment,
+    contract: contractIn(flags),
+    ttl: flags.ttl,
+    stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
+    pool,
+    say,
+    doing,
+    signal,
+    // The run will use this many external servers. The preflight starts as many of its own, and allows the lock no key but LOCK_KEY.
+    ...(externalServers > 0 && { confinedOn: externalServers }),
+  });
 };
 
 const loadOnOpaqueServer = async (
   source: Source,
   flags: RunFlags,
   usersServers: UsersServers | undefined,
-  { scenarios, pool, say, doing, signal }: LoadContext,
-): Promise<LockDefinition> => {
+  { scenarios, pool, onForecast, say, doing, signal }: LoadContext,
+): Promise<CustomLock> => {
   const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
   for (const warning of nearMisses({ source, on: 'other', environment }, serverNamesOf(usersServers))) say(warning);
   await checkAnswers(externalServersOf(usersServers), signal);
@@ -147,8 +151,9 @@ const loadOnOpaqueServer = async (
     signal,
     ttl,
     stories: scenarios?.flatMap(({ stories }) => stories.other ?? []),
+    ...(externalServersOf(usersServers).length === 0 && { onForecast }),
   };
-  return customLockDefinition(await measureOpaqueLock(source, options));
+  return measureOpaqueLock(source, options);
 };
 
 export const serversFor = async (

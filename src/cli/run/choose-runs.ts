@@ -1,12 +1,11 @@
 /** Chooses the runs of a command line. The preflights of custom locks run here. */
 
 import { rmSync } from 'node:fs';
-import type { Source } from '../../model/custom-lock.ts';
-import type { LockDefinition } from '../../model/lock.ts';
+import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
-import { sourceInWords } from '../../run/planning/custom-lock-definition.ts';
+import { customLockDefinition, sourceInWords } from '../../run/planning/custom-lock-definition.ts';
 import { newProject } from '../../run/testbed/choose-mode.ts';
-import { loadCustomLock } from '../custom-lock/load-lock.ts';
+import { observeCustomLock } from '../custom-lock/load-lock.ts';
 import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';
 import { onlyRuns } from '../selection/last-failed.ts';
@@ -25,18 +24,19 @@ export const preflightOf = async (
   chosen: readonly Scenario[],
   { flags, progress, say, pool }: CommandContext,
   signal: AbortSignal,
-): Promise<LockDefinition> => {
+  onForecast?: (lock: CustomLock) => void,
+): Promise<CustomLock> => {
   using run = progress.ofRun(sourceInWords(source));
   const loading = { scenarios: chosen, say, signal, doing: run.doing };
   // Contenders on external servers need another environment than spare ones have.
-  if (flags.infra === 'external') return await loadCustomLock(source, flags, loading);
+  if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);
   const [processes, eachRun] = source.kind === 'program' ? [pool.supervisors, 1] : [pool.contenders, 2];
   using _ = processes.startSpares(newProject(), eachRun * firstRunsOf(chosen, flags));
-  return await loadCustomLock(source, flags, { ...loading, pool });
+  return await observeCustomLock(source, flags, { ...loading, pool, onForecast });
 };
 
 /** Notes the seed and the skipped runs. @returns the runs to make here: with `--shard`, only a part */
-export const recordSelection = (selection: Selection, { flags, record }: CommandContext): Selection => {
+export const recordSelection = (selection: Selection, { flags, record }: Pick<CommandContext, 'flags' | 'record'>): Selection => {
   record.seed = selection.cells[0]?.seed;
   record.skip(selection.skipped);
   if (!flags.shard) return selection;
@@ -54,7 +54,7 @@ export const chooseRuns = async (
   const preflights = sources.map((source) => async (chosen: readonly Scenario[]) => {
     const data = await preflightOfData(source, context, signal);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
-    return verifiedAfterRuns(await preflightOf(source, chosen, context, signal), data?.calls);
+    return verifiedAfterRuns(customLockDefinition(await preflightOf(source, chosen, context, signal)), data?.calls);
   });
   const requested = flags.replay === undefined ? await cellsOf(flags, scenarios, preflights) : selectReplay(flags.replay, flags);
   return recordSelection(flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested, context);

@@ -15,6 +15,8 @@ import type { Cell, Selection } from '../selection/selection.ts';
 import { fatalError, pairOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import type { CommandContext } from './run-context.ts';
 
+type Context = Pick<CommandContext, 'flags' | 'record' | 'say' | 'signal'>;
+
 export interface PreparedRuns {
   readonly cells: readonly Cell[];
   readonly compose: ComposeFile;
@@ -22,7 +24,7 @@ export interface PreparedRuns {
 }
 
 /** @throws UsageError or InfrastructureError if a run cannot be made here, and may not be skipped */
-export const prepareRuns = async (selection: Selection, context: CommandContext): Promise<PreparedRuns> => {
+export const prepareRuns = async (selection: Selection, context: Context): Promise<PreparedRuns> => {
   const { say, signal, record } = context;
   sayLeases(selection.cells, context);
   const compose = readComposeFile(selection.composeFile ?? composePath());
@@ -50,7 +52,7 @@ export const prepareRuns = async (selection: Selection, context: CommandContext)
 };
 
 /** How long the lease of a custom lock takes, and whether `--ttl` and `--work` change it. */
-const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: CommandContext): void => {
+const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Context): void => {
   const plans = cells.map(({ plan }) => plan);
   for (const line of [fixedLeaseInWords(plans, ttl), comparedLeaseInWords(plans, work, ttl), longLeaseInWords(plans)])
     if (line !== undefined) say(line);
@@ -58,7 +60,7 @@ const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Comman
 
 export const deploymentOf = async (
   { infra, usersServers, composeFile }: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
-  { flags: { yes, publishAddress }, say, signal }: CommandContext,
+  { flags: { yes, publishAddress }, say, signal }: Omit<Context, 'record'>,
 ): Promise<Deployment> => ({
   usersServers:
     usersServers?.kind === 'external'

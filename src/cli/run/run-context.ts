@@ -68,6 +68,16 @@ class RunRecord {
     this.#skipped.push(...[...pairs].map(skippedRunOf));
   }
 
+  /** @returns a function that forgets the runs that were planned since */
+  beforePlan(): () => void {
+    const { seed, shard } = this;
+    const skipped = this.#skipped.length;
+    return () => {
+      Object.assign(this, { seed, shard });
+      this.#skipped.length = skipped;
+    };
+  }
+
   get runs(): Omit<Runs, 'version'> {
     const [failure] = this.internalErrors;
     return {

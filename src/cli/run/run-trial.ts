@@ -1,5 +1,6 @@
 /** One trial of a cell as a task for the scheduler. A run that proved nothing is repeated. */
 
+import { rmSync } from 'node:fs';
 import { messageOf, reportingTo } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { BatchProgress } from '../../report/terminal/batch-progress.ts';
@@ -28,11 +29,13 @@ export interface TrialOptions {
   readonly isNeeded: (cell: Cell) => boolean;
   /** Asked before a run is repeated. */
   readonly hasTime: () => boolean;
+  /** A result waits for this, and is dropped if it is false. Default: true. */
+  readonly counts?: Promise<boolean>;
   readonly onResult: (cell: Cell, trial: number, result: RunResult) => Promise<void>;
 }
 
 export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Task => {
-  const { execution, trials, retries, namesLock, batch, say, isNeeded, hasTime, onResult } = options;
+  const { execution, trials, retries, namesLock, batch, say, isNeeded, hasTime, counts = true, onResult } = options;
   const { scenario, lock } = cell.plan;
   const title = `${scenario.name}${namesLock ? ` × ${lock.name}` : ''}${trials > 1 ? ` (${trial} of ${trials})` : ''}`;
   const trialSeed = seedOf(cell.seed, trial, trials);
@@ -51,7 +54,9 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     };
     const run = async (plan: typeof firstPlan, own: Pick<ExecuteOptions, 'seed' | 'slot'>): Promise<RunResult> => {
       using progress = counted.start(title);
-      return await execute(plan, { ...execution, ...own, ...(trials > 1 && { trial }), progress, onKept });
+      const result = await execute(plan, { ...execution, ...own, ...(trials > 1 && { trial }), progress, onKept });
+      if (!(await counts)) rmSync(result.folder, { recursive: true, force: true });
+      return result;
     };
     const runAgain = async (number: number): Promise<RunResult> => {
       // `--keep` keeps only the servers of the last run.
@@ -67,7 +72,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       mayRepeat: () => isNeeded(cell) && hasTime(),
       onRepeat: say,
     }).catch(reportingTo(execution.onInternalError));
-    if (!answered) return counted.finish(undefined);
+    if (!answered || !(await counts)) return counted.finish(undefined);
     if (answered.tries) writeResult(answered);
     const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));

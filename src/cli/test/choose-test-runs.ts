@@ -1,7 +1,7 @@
-/** Chooses the scenarios of `test`, each on the form of the servers that it needs. The preflight runs here. */
+/** Chooses the scenarios of `test`, each on the form of the servers that it needs. */
 
 import { askedBy } from '../../model/asked-by.ts';
-import { applicationOf, type Source } from '../../model/custom-lock.ts';
+import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -13,17 +13,17 @@ import { figureIn } from '../../model/verdict.ts';
 import { slowCopyScenarios } from '../../run/application/stories/slow-copy.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoryRunner } from '../../run/hunt/story-runner.ts';
+import { customLockDefinition } from '../../run/planning/custom-lock-definition.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { modeFor } from '../../run/testbed/deployment.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
-import { preflightOf, recordSelection } from '../run/choose-runs.ts';
+import { recordSelection } from '../run/choose-runs.ts';
 import { verifiedAfterRuns } from '../run/data-preflight.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { cellsOf } from '../selection/cells.ts';
-import { chooseScenarios } from '../selection/choose-scenarios.ts';
 import type { Selection } from '../selection/selection.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
@@ -74,18 +74,14 @@ const isAskedOfData = ({ scenario, story, topology }: RunPlan, asked: readonly Q
 
 /** `signal`: also aborts at the time limit. */
 export const chooseTestRuns = async (
-  source: Source,
+  customLock: CustomLock,
   catalogue: readonly Scenario[],
   context: CommandContext,
   signal: AbortSignal,
   { calls, asked = [] }: DataShare,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { flags } = context;
-  const { scenarios } = await chooseScenarios({ ...flags, hasCustomLock: true }, catalogue);
-  const lock = verifiedAfterRuns(
-    await withOneRedis(await preflightOf(source, scenarios, context, signal), catalogue, context, signal),
-    calls,
-  );
+  const lock = verifiedAfterRuns(await withOneRedis(customLockDefinition(customLock), catalogue, context, signal), calls);
   const all = await cellsOf(flags, [...catalogue, ...slowCopyScenarios(applicationOf(lock.customLock?.traits))], [async () => lock]);
   const isSwept = whyNoSweep(lock, flags) === undefined;
   // A built-in threshold measures the machine as much as the lock, and a missed one is no bug.

@@ -2,6 +2,7 @@
 
 import { applicationOf } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
+import type { OnInternalError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import { faultsOf } from '../../model/scenario.ts';
@@ -17,10 +18,11 @@ import { type TrialOptions, trialTask } from '../run/run-trial.ts';
 import type { Jobs } from '../run-flags.ts';
 import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
+import type { Start } from './head-start.ts';
 import type { TestRecord } from './test-record.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
-interface TestSettings {
+interface TestSettings extends Pick<Start, 'counts'> {
   readonly lock: LockDefinition;
   readonly jobs: Jobs;
   readonly retries: number;
@@ -36,9 +38,12 @@ const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
 /** @throws the first error, once both parts have cleaned up */
 export const makeTestRuns = async (
   { cells, compose, deployment }: PreparedRuns,
-  { lock, jobs, retries, record, ...settings }: TestSettings,
-  { flags, clock, progress, pool, onInternalError }: CommandContext,
+  { lock, jobs, retries, record, counts, ...settings }: TestSettings,
+  context: CommandContext,
 ): Promise<void> => {
+  const { flags, clock, progress, pool } = context;
+  const report = (news: () => void): Promise<void> => counts.then((does) => void (does && news()));
+  const onInternalError: OnInternalError = (error) => void report(() => context.onInternalError(error));
   // A scenario that waits for its start would take the place that the sweep needs next.
   const scheduler = new Scheduler(jobs, (probe) => measureLoad(probe).then((load) => (pool.testbedStarts.hasQueue ? 'busy' : load)));
   const failure = new AbortController();
@@ -48,7 +53,7 @@ export const makeTestRuns = async (
 
   const sweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
-    if (reason !== undefined) return record.skipSweep(reason);
+    if (reason !== undefined) return report(() => record.skipSweep(reason));
     const profile = { ...huntProfileOf(lock, flags.ttl), lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null };
     using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
     using line = progress.ofRun('delays and errors');
@@ -70,11 +75,12 @@ export const makeTestRuns = async (
       accepted: record.rules.ignored,
       tally: NOTHING_TRIED,
       onProgress: (state) => line.doing(progressInWords(state)),
-      onTally: (tally) => record.setSweep(tally),
-      async onFind(find) {
-        runner.keep(find.result);
-        record.addFind(find);
-      },
+      onTally: (tally) => void report(() => record.setSweep(tally)),
+      onFind: (find) =>
+        report(() => {
+          runner.keep(find.result);
+          record.addFind(find);
+        }),
     }).run();
   };
 
@@ -84,16 +90,17 @@ export const makeTestRuns = async (
     retries,
     namesLock: false,
     batch,
-    say: (line) => progress.detail(line),
+    say: (line) => void report(() => progress.detail(line)),
+    counts,
     isNeeded: () => !signal.aborted,
     hasTime: () => !signal.aborted,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
-  record.expect(cells);
+  const expected = report(() => record.expect(cells));
   // Stories that inject no fault of their own find most bugs: plain work, long work, and trials.
   const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: faultsOf(cell.plan.story).length === 0 }));
   // Every trial waits for the sweep's first run, so that starts before the scenarios.
-  const parts = [sweep(), pause(0).then(() => scheduler.runAll(tasks))];
+  const parts = [expected, sweep(), pause(0).then(() => scheduler.runAll(tasks))];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
 };

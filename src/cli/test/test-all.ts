@@ -1,5 +1,6 @@
 /** `redlock-chaos test`, step by step: one preflight, then the scenarios and the sweep side by side, and one report. */
 
+import type { CustomLock } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
@@ -9,14 +10,17 @@ import { waitsForLongLease } from '../../run/planning/lease-time.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import { outputOf } from '../output/run-output.ts';
+import { preflightOf } from '../run/choose-runs.ts';
 import { preflightOfData } from '../run/data-preflight.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
+import { chooseScenarios } from '../selection/choose-scenarios.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import type { TestFlags } from '../test-options.ts';
 import { chooseTestRuns, type DataShare } from './choose-test-runs.ts';
+import { type Start, withHeadStart } from './head-start.ts';
 import { makeTestRuns } from './make-test-runs.ts';
 import { testData } from './test-data.ts';
 import { TestRecord } from './test-record.ts';
@@ -39,11 +43,25 @@ export const testAll = async (
   const output = await options.outputOf(flags, { trials: 1, isCustomLock: true, aside: (write) => progress.aside(write) });
   using deadline = withDeadline(timeLimit, signal);
   const record = new TestRecord(flags, context);
+  const runFor = async (customLock: CustomLock, data: DataShare, { signal, counts }: Start): Promise<void> => {
+    const forgetPlan = context.record.beforePlan();
+    try {
+      const { lock, selection } = await chooseTestRuns(customLock, scenarios, context, signal, data);
+      const sayLater = (line: string): void => void counts.then((does) => does && say(line));
+      const prepared = await prepareRuns(selection, { flags, record: context.record, signal: context.signal, say: sayLater });
+      const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
+      await makeTestRuns(prepared, { lock, jobs, retries, record, signal, counts }, context);
+    } finally {
+      if (!(await counts)) forgetPlan();
+    }
+  };
   const testLock = async (signal: AbortSignal, data: DataShare = {}): Promise<void> => {
-    const { lock, selection } = await chooseTestRuns(source, scenarios, context, signal, data);
-    const prepared = await prepareRuns(selection, context);
-    const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
-    await makeTestRuns(prepared, { lock, jobs, retries, record, signal }, context);
+    const chosen = await chooseScenarios({ ...flags, hasCustomLock: true }, scenarios);
+    await withHeadStart<CustomLock>(
+      // One job at a time leaves no room beside the preflight.
+      (onForecast) => preflightOf(source, chosen.scenarios, context, signal, flags.jobs === 1 ? undefined : onForecast),
+      (lock, start) => runFor(lock, data, { ...start, signal: AbortSignal.any([signal, start.signal]) }),
+    );
   };
   try {
     const data = await preflightOfData(source, context, deadline.signal);

@@ -3,7 +3,7 @@
 import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Contract } from '../../model/contract.ts';
-import type { Source } from '../../model/custom-lock.ts';
+import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { CrashError, type InfrastructureError, TooLateError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -46,6 +46,8 @@ export interface PreflightOptions {
   /** Shows the current step. */
   readonly doing: (text: string) => void;
   readonly signal: AbortSignal;
+  /** Gets the likely result, if the rest of the preflight is a long wait that seldom changes it. */
+  readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   /** Has processes for the copies. */
   readonly pool?: TestbedPool | undefined;
   /** The number of external servers that the run will use. There a lock may access only its own key, so the preflight allows no other. */

@@ -4,11 +4,12 @@
  * that, the same experiments show the lock.
  */
 
-import { type ApplicationTraits, longWorkOf, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
+import { renewalsOf } from '../../../history/entries.ts';
+import { type ApplicationTraits, type LeaseTiming, longWorkOf, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits, timeIn } from '../../../model/service.ts';
-import { type Millis, millis } from '../../../model/time.ts';
+import { type Millis, millis, nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_COPY } from '../../preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
@@ -24,6 +25,9 @@ type Enter = EventOf<'enter'>;
 /** The pace is measured over this many holds, or until the time limit. */
 const [CALM_HOLDS, CALM_TIME] = [5, 4_000];
 
+/** Runs begin on a forecast, and load the machine. A shorter lease might not be renewed in time then. */
+const LEAST_FORECAST_LEASE: Millis = 4_000;
+
 export interface Experiment extends ServiceContext {
   readonly witness: ServiceWitness;
   readonly scout: RowScout;
@@ -32,6 +36,8 @@ export interface Experiment extends ServiceContext {
   readonly worksOnce: boolean;
   /** The result of a kill on earlier servers. */
   readonly earlierKill: Results['kill'];
+  /** Gets the results of a long work that has gone well so far. */
+  readonly onForecast: (results: Results) => Promise<void>;
 }
 
 /** The work is done, and does not come again on these servers. The experiments need new ones. */
@@ -81,8 +87,11 @@ export class ApplicationExperiments {
 
   /** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
   async run(): Promise<Results> {
+    return this.#completed(await this.#experiment());
+  }
+
+  #completed(results: Results): Results {
     const { events, history } = this.#options.bed;
-    const results = await this.#experiment();
     return { ...results, hasRerun: this.#hasRerun, longestSleep: backOffIn(events, history.watch.run) };
   }
 
@@ -98,8 +107,8 @@ export class ApplicationExperiments {
     // Two were inside without a fault. The runs will report that, and no experiment could tell more.
     if (pace?.overlaps) return { ...calm, seen: await this.#findLock() };
     if (earlierKill) {
-      const longWork = await this.#watchLongWork(await this.#holder(), longWorkOf({ lease: undefined, interval: intervalOf(calm) }));
-      return { ...calm, kill: earlierKill, longWork, seen: await this.#findLock() };
+      const timing = { lease: undefined, interval: intervalOf(calm) };
+      return this.#watchLongWork({ ...calm, kill: earlierKill }, await this.#holder(), timing);
     }
 
     const victim = await this.#holder();
@@ -112,9 +121,7 @@ export class ApplicationExperiments {
     if (!heir) return killed;
 
     const { ownTtl, application } = conclude({ ...killed, longestSleep: backOffIn(bed.events, bed.history.watch.run) });
-    const longWork = await this.#keepHolder(victim, heir, { ...application, lease: ownTtl ?? undefined });
-    // What the rival did beside a working holder may confirm the lock, or refute it.
-    return { ...killed, longWork, seen: await this.#findLock() };
+    return this.#keepHolder(killed, victim, heir, { ...application, lease: ownTtl ?? undefined });
   }
 
   get #hasRerun(): boolean {
@@ -193,23 +200,37 @@ export class ApplicationExperiments {
    * A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir, which
    * works `alone` until its rival has started.
    */
-  async #keepHolder(victim: Enter, heir: Enter, known: ApplicationTraits & { lease: Millis | undefined }): Promise<LongWork | undefined> {
+  async #keepHolder(before: Results, victim: Enter, heir: Enter, known: ApplicationTraits & LeaseTiming): Promise<Results> {
     const { bed, worksOnce } = this.#options;
     await this.#start(copyOf(victim));
     if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
     const alone = worksOnce ? millis(bed.now - heir.at) : 0;
-    return this.#watchLongWork(worksOnce ? heir : await this.#holder(), longWorkOf(known), alone);
+    return this.#watchLongWork(before, worksOnce ? heir : await this.#holder(), known, alone);
   }
 
-  async #watchLongWork(holder: Enter | undefined, length: Millis, alone = 0): Promise<LongWork | undefined> {
-    const { bed } = this.#options;
-    if (!holder) return undefined;
+  async #watchLongWork(before: Results, holder: Enter | undefined, timing: LeaseTiming, alone = 0): Promise<Results> {
+    const { bed, onForecast } = this.#options;
+    // What the rival did beside a working holder may confirm the lock, or refute it.
+    const resultsWith = async (longWork: LongWork | undefined): Promise<Results> => ({ ...before, longWork, seen: await this.#findLock() });
+    if (!holder) return resultsWith(undefined);
+    const { traffic, entries } = bed.history.watch.run;
+    const kept = (): LongWork => ({ wasSilent: traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0 });
+    const hasRenewed = (): boolean =>
+      entries
+        .ofProcess(copyOf(holder), bed.now)
+        .some((entry) => renewalsOf(entry).some(({ earliestAt }) => earliestAt > holder.at + BUSY_DELAY));
     const ends = (event: HistoryEvent): boolean =>
       isEnter(event) ? event.key === holder.key && event.op > holder.op : event.type === 'exit' && event.op === holder.op;
-    const end = await bed.next('the lock of a working holder to end, unless it is renewed', ends, length);
-    const after = end && Math.ceil(millis(end.at - holder.at));
-    if (after === undefined)
-      return { wasSilent: bed.history.watch.run.traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0 };
-    return end?.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after };
+    const what = 'the lock of a working holder to end, unless it is renewed';
+    const until = bed.now + nanos(longWorkOf(timing));
+    const { lease = 0 } = timing;
+    if (lease >= LEAST_FORECAST_LEASE) {
+      const first = await bed.next(what, (event) => ends(event) || hasRenewed(), lease + millis(BUSY_DELAY));
+      if (!first || !ends(first)) await onForecast(this.#completed(await resultsWith(kept())));
+    }
+    const end = await bed.next(what, ends, Math.max(0, millis(until - bed.now)));
+    if (!end) return resultsWith(kept());
+    const after = Math.ceil(millis(end.at - holder.at));
+    return resultsWith(end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after });
   }
 }

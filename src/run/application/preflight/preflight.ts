@@ -81,7 +81,11 @@ const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
 };
 
 /** `firstWitness`: it has been open since the first copy started. */
-const findFacts = async (context: ServiceContext, firstWitness: ServiceWitness, { done, kill }: Earlier): Promise<LockFacts> => {
+const findFacts = async (
+  context: ServiceContext & Pick<Experiment, 'onForecast'>,
+  firstWitness: ServiceWitness,
+  { done, kill }: Earlier,
+): Promise<LockFacts> => {
   const { bed, name, options, say } = context;
   const choice: Choice = done ? { service: done, isReadable: false } : await chooseWitness(context);
   const countsJobs = options.delivery !== undefined || options.load?.includes(JOB);
@@ -134,13 +138,27 @@ const observe = async (program: Program, on: TopologyKind, options: PreflightOpt
       say,
       signal,
     };
-    const facts = await findFacts(context, witness, earlier).catch(async (error: unknown) => {
+    const checkLinks = async (warn: typeof say): Promise<void> => {
+      await checkLinksAreUsed(bed, name, warn);
+      checkBytesWereSent(bed, name, options);
+    };
+    const onForecast = async (results: Results): Promise<void> => {
+      if (!options.onForecast) return;
+      try {
+        // More copies must not reach a server of the user.
+        await checkLinks(() => {});
+        options.onForecast(lockWith(factsOf(results, context, workTraitsOf(results, context))));
+      } catch (error) {
+        // Only the final results can refuse the program.
+        if (!(error instanceof RedlockChaosError)) throw error;
+      }
+    };
+    const facts = await findFacts({ ...context, onForecast }, witness, earlier).catch(async (error: unknown) => {
       if (!(error instanceof NoMoreWork)) throw error;
       const result = await judgeStoppedWork(bed, lockWith(factsOf(error.results, context)), options);
       throw result ? new StoppedWorkError(result) : noWorkLeft(name);
     });
-    await checkLinksAreUsed(bed, name, say);
-    checkBytesWereSent(bed, name, options);
+    await checkLinks(say);
     return { customLock: lockWith(facts), servers: await bed.servers.serversInUse(undefined) };
   } catch (error) {
     if (error instanceof RedlockChaosError && !(error instanceof StoppedWorkError) && !signal.aborted)
