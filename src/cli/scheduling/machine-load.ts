@@ -11,11 +11,11 @@ import { clockFrom, type Millis, millis } from '../../model/time.ts';
 export type MachineLoad = 'busy' | 'responsive' | 'idle';
 
 /** Together, the timers last long enough to show the load of the latest run. */
-const TIMERS = 20;
+const TIMERS = 10;
 const TIMER: Millis = 20;
 /** On an idle machine a timer is late by less than a millisecond. */
 const TOLERATED_DELAY: Millis = 2;
-const LEAST_IDLE_SHARE = 0.25;
+const LEAST_IDLE_SHARE = 0.15;
 /** Enough for the runs that are still starting, even with JVMs. */
 const SPARE_MEMORY = 3 * 2 ** 30;
 

@@ -57,6 +57,16 @@ it('lets an admitted run go first, and leaves a place to the waiting tasks', asy
   expect(await after()).toBe('cd');
 });
 
+it('lets admitted runs take all places but two', async () => {
+  const { scheduler, ending } = schedule(8, 8, Object.fromEntries([...'abcdefghij'].map((name) => [name, {}])));
+  const running = [];
+  for (const name of 'abcdef') {
+    void scheduler.admit();
+    running.push(await ending(name));
+  }
+  expect(running).toEqual(['bcdefgh', 'cdefgh', 'defgh', 'efgh', 'fgh', 'gh']);
+});
+
 it('keeps only the least number of tasks running on a busy machine', async () => {
   const { answering, ending } = schedule(2, 4, FIVE);
   expect(await answering('responsive')).toBe('abc');

@@ -19,6 +19,9 @@ export interface Task {
 
 type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 
+/** So many places stay with the known tasks. Long runs would else keep them waiting on a busy machine, which has few places. */
+const KEPT_PLACES = 2;
+
 export class Scheduler {
   readonly #jobs: Limits;
   readonly #measure: typeof measureLoad;
@@ -52,11 +55,11 @@ export class Scheduler {
     this.signal.throwIfAborted();
   }
 
-  /** A place for a run that was not known beforehand. Such runs are long, so they get up to two thirds of the places, and short tasks fill the end. */
+  /** A place for a run that was not known beforehand. Such runs are long, so they come first, and short tasks fill the end. */
   readonly admit = async (): Promise<Disposable> => {
     const task = { alone: false };
     await new Promise<void>((start) => {
-      const isNext = this.#waiting[0]?.task.alone || 3 * (this.#admitted + 1) <= 2 * this.#running.size;
+      const isNext = this.#waiting[0]?.task.alone || this.#running.size - this.#admitted >= KEPT_PLACES;
       this.#waiting.splice(isNext ? 0 : 1, 0, { task, start });
       this.#startNext();
     });

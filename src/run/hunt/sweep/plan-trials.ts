@@ -226,11 +226,26 @@ const longHold = (lock: LearnedLock, { ownWork }: HuntProfile, links: Pick<Trial
     : [];
 
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
-const longWait = (lasts: Millis, lock: LearnedLock, profile: HuntProfile, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] => {
+const longWait = (
+  lasts: Millis,
+  lock: Pick<LearnedLock, 'renews' | 'ttl'>,
+  profile: HuntProfile,
+  links: Pick<Trial, 'fault'> = {},
+): PlannedTrial[] => {
   const { mayChangeTtl, ownWork, hasPhases } = profile;
   const outlasts = lock.renews || lock.ttl > 1.2 * lasts;
   if (!hasPhases || !(outlasts || (mayChangeTtl && ownWork === undefined))) return [];
   return [opening({ phase: 'waiting', ...links, lasts }, outlasts ? {} : { ttl: 2 * lasts })];
+};
+
+const LONG_WAIT: Millis = 16_000;
+
+/** A lock that does not renew needs a run with a longer lease for the long wait. That run takes longest, and needs none of the lock's requests. */
+export const earlyTrialOf = (profile: HuntProfile): PlannedTrial | undefined => {
+  const { renews, ttl, keepsLock } = profile;
+  return renews || profile.extends || keepsLock
+    ? undefined
+    : longWait(LONG_WAIT, { renews: false, ttl }, profile).find((one) => one.ttl !== undefined);
 };
 
 /** There are few, and they are short, so they come early. */
@@ -333,7 +348,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
   const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
   return withUniqueNames([
-    ...longWait(16_000, lock, profile),
+    ...longWait(LONG_WAIT, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
     ...earlyExpiry(lock, profile),
     ...probes(lock, profile),
@@ -371,7 +386,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
   );
   return withUniqueNames([
     ...longWait(70_000, lock, profile),
-    ...longWait(16_000, lock, profile, mildLatency(lock)),
+    ...longWait(LONG_WAIT, lock, profile, mildLatency(lock)),
     ...longHold(lock, profile),
     ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
     ...onServers,

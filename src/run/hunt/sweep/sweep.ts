@@ -17,8 +17,9 @@ import type { StoryRun } from '../story-runner.ts';
 import type { HuntTally, SweepTally } from '../tally.ts';
 import type { Batch } from './batch.ts';
 import { causesIn, outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
+import { EarlyRun } from './early-run.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
-import { furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
+import { earlyTrialOf, furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
 import { type Admit, runBatches } from './run-batches.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
@@ -68,6 +69,7 @@ export class Sweep {
   /** Causes that are reported, or being confirmed. */
   readonly #known: Set<string>;
   #tally: HuntTally;
+  #early: EarlyRun | undefined;
   #runs = 0;
   #renews = false;
   /** One Redis stands in for Sentinel's six servers. */
@@ -85,7 +87,10 @@ export class Sweep {
 
   async #runStages(): Promise<void> {
     const { profile, stages, signal, shard } = this.#options;
-    let { lock, phasesLeft } = await this.#learn();
+    const learning = this.#learn();
+    await using early = this.#startEarly();
+    this.#early = early;
+    let { lock, phasesLeft } = await learning;
     // Unless a bug explains it, a busy machine may have spoiled that run.
     if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) ({ lock, phasesLeft } = await this.#learn());
     if (!lock) return;
@@ -100,6 +105,13 @@ export class Sweep {
     for (const [stage, trials] of plans)
       this.#updateStage(stage, () => ({ trials: trials.length + phasesLeft, tried: trials.filter((trial) => this.#isDone(trial)).length }));
     for (const [stage, trials] of plans) if (!signal.aborted) await this.#sweep(stage, trials, lock);
+  }
+
+  #startEarly(): EarlyRun | undefined {
+    const { profile, stages, shard, admit, signal } = this.#options;
+    const trial = stages.includes('single') ? earlyTrialOf(profile) : undefined;
+    if (!trial || !isInShard(trial.name, shard) || this.#isDone(trial)) return undefined;
+    return new EarlyRun(trial, admit, (needless) => this.#run([trial], { signal: AbortSignal.any([signal, needless]) }));
   }
 
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
@@ -137,7 +149,8 @@ export class Sweep {
   async #try(stage: SweepStage, batch: Batch, queue: TrialQueue, onStep: () => void): Promise<'done' | 'overloaded'> {
     const { signal, runner } = this.#options;
     const isWanted = claimUntilFind(batch, (soFar) => causesIn(soFar, batch.taken, false).some((cause) => this.#isNew(cause)));
-    const result = await this.#run(batch.planned, { onStep, isWanted });
+    const early = batch.planned.length === 1 ? this.#early?.resultOf(batch.planned[0]) : undefined;
+    const result = await (early ?? this.#run(batch.planned, { onStep, isWanted }));
     batch.close();
     if (!result) return 'done';
     const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch.taken);
@@ -207,19 +220,22 @@ export class Sweep {
     return withLockOptions(storyOfTrials(trials, this.#options.profile, this.#renews), this.#options.lockOptions);
   }
 
-  #run(trials: readonly PlannedTrial[], more: Pick<StoryRun, 'name' | 'onStep' | 'isWanted'> = {}): Promise<RunResult | undefined> {
+  #run(
+    trials: readonly PlannedTrial[],
+    more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted' | 'signal'>> = {},
+  ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(trials, this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile);
     const { lock } = runner.subject;
     this.#runs += 1;
     return runner.run({
       name: 'sweep',
+      signal,
       ...more,
       topology,
       lock: { ...lock, topologies: [...lock.topologies, topology] },
       story: this.#storyOf(trials),
       seed: `${seed}-s${this.#runs}`,
-      signal,
       mayBePartial: true,
       // A batch usually outlasts the scenarios, so it starts before them.
       isUrgent: true,

@@ -78,3 +78,8 @@ it('counts the runs that series will bring, and the warm-up of another one', () 
   expect(plainRuns(5, 0)).toBeLessThanOrEqual(plainRuns(0, 0) - 4);
   expect(plainRuns(0, 10_000)).toBeLessThan(plainRuns(0, 0));
 });
+
+it('gives a long series its further runs before plain trials get theirs', () => {
+  const firsts = openAll(queueOf(trialsOf(100, (index) => (index < 50 ? {} : { series: 'long' })))).map(({ taken }) => taken[0]?.series);
+  expect(firsts.slice(0, 8)).toEqual([undefined, 'long', undefined, 'long', undefined, 'long', 'long', 'long']);
+});

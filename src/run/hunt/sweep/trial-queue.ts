@@ -21,6 +21,9 @@ const TRIES = 3;
 /** A run starts its servers and its programs side by side, and so keeps about this many processors busy. */
 const STARTING_PROCESSORS = 2;
 
+/** So many runs begin with plain trials, in turn with the others. */
+const EARLY_RUNS = 3;
+
 /** Waiting trials that can share a run. */
 interface Group<Trial> {
   readonly trials: readonly [Trial, ...Trial[]];
@@ -73,9 +76,9 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
     const groups = this.#groupsInNeed().toSorted((one, other) => other.gain - one.gain);
-    // Plain trials find most bugs, and the others take longest. So they get the starts in turn.
-    const isTurnOfPlain = this.#batches.length % 2 === 0;
-    const group = groups.find(({ trials: [first], runs }) => (isTurnOfPlain ? isPlain(first) : runs === 0)) ?? groups[0];
+    // The first plain trials find most bugs. Later ones can wait for the runs that have finished a series.
+    const isTurnOfPlain = this.#batches.length % 2 === 0 && this.#batches.length < 2 * EARLY_RUNS;
+    const group = (isTurnOfPlain && groups.find(({ trials: [first] }) => isPlain(first))) || groups[0];
     if (!group) return undefined;
     const [first, ...rest] = group.trials;
     const followers = this.#trials.filter((trial) => this.#waiting.has(trial) && canFollow(first, trial));
