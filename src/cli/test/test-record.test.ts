@@ -6,10 +6,20 @@ import { TestRecord } from './test-record.ts';
 
 useWorkingFolder();
 
-it('puts a find under the question of its trial, even if that trial did not fail again alone', () => {
+it('puts a find under the question of its trial, even if it showed only in the next one', () => {
   const context = { record: { runs: { runs: [] } }, clock: { now: () => 0 }, say: () => {} };
   const record = new TestRecord(...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>));
-  const story = { steps: [{ name: 'late', trial: { phase: 'waiting', fault: 'late-request' } }] };
-  record.addFind({ story, result: { ...breachedRun('sweep', FOREIGN_DELETE), folder: '.' }, isShrunk: false } as unknown as Find);
+  const story = {
+    steps: [
+      { name: 'late', trial: { phase: 'waiting', fault: 'late-request' } },
+      { name: 'next', trial: { phase: 'holding', probe: 'takeover' } },
+    ],
+  };
+  record.addFind({
+    story,
+    result: { ...breachedRun('sweep', FOREIGN_DELETE), folder: '.' },
+    isShrunk: false,
+    blamed: 'late',
+  } as unknown as Find);
   expect(record.conclude(false).runs).toMatchObject([{ scenario: 'sweep/late', asked: { question: 'slow-request' } }]);
 });

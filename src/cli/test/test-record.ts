@@ -82,12 +82,12 @@ export class TestRecord {
   }
 
   /** A find becomes a run like the others, under the question that its fault asks. */
-  addFind({ story, result, isCutShort }: Find): void {
+  addFind({ story, result, blamed, isCutShort }: Find): void {
     if (isCutShort && isSpoiled(result)) {
       this.#spoiledFinds += 1;
       return;
     }
-    const step = story.steps.at(-1);
+    const step = story.steps.find(({ name }) => name === blamed) ?? story.steps.at(-1);
     const asked = step && 'trial' in step && askedByTrial(step.trial);
     this.#addFind({ ...result, scenario: `${SWEEP_PREFIX}${step?.name}`, ...(asked && { asked }) });
   }

@@ -37,6 +37,8 @@ export interface Find extends Failure, Score {
   readonly isShrunk: boolean;
   /** Time was over before the investigation was. */
   readonly isCutShort: boolean;
+  /** The step that caused it, if the story has several that may have. */
+  readonly blamed?: string | undefined;
   /** The built-in lock, if it was run on this story and did not fail in this way. */
   readonly survivor?: string;
 }

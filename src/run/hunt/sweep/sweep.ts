@@ -68,6 +68,8 @@ export class Sweep {
   readonly #options: SweepOptions;
   /** Causes that are reported, or being confirmed. */
   readonly #known: Set<string>;
+  /** The latest confirmation of each cause. */
+  readonly #confirmations = new Map<HuntCause, Promise<unknown>>();
   #tally: HuntTally;
   #early: EarlyRun | undefined;
   #runs = 0;
@@ -175,8 +177,18 @@ export class Sweep {
     return !isAmong(cause, new Set(ignored)) && !isReported(cause, new Set([...this.#known, ...proved]), accepted);
   }
 
+  /** A second sighting waits for the first, and gets its own chance if that one does not repeat. @returns false if there was no time */
+  #confirm(suspicion: Suspicion, first: RunResult): Promise<boolean> {
+    const confirmation = Promise.resolve(this.#confirmations.get(suspicion.cause)).then(() => this.#repeat(suspicion, first));
+    this.#confirmations.set(
+      suspicion.cause,
+      confirmation.catch(() => {}),
+    );
+    return confirmation;
+  }
+
   /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
-  async #confirm({ cause, trials, blamed }: Suspicion, first: RunResult): Promise<boolean> {
+  async #repeat({ cause, trials, blamed }: Suspicion, first: RunResult): Promise<boolean> {
     const { signal, seed, onFind, runner, profile } = this.#options;
     if (!this.#isNew(cause)) return true;
     this.#known.add(idOf(cause));
@@ -211,6 +223,7 @@ export class Sweep {
       name,
       isRepeatable,
       isShrunk,
+      ...(!isShrunk && { blamed: blamed?.name }),
       isCutShort: signal.aborted,
     });
     return true;
