@@ -79,7 +79,9 @@ it('counts the runs that series will bring, and the warm-up of another one', () 
   expect(plainRuns(0, 10_000)).toBeLessThan(plainRuns(0, 0));
 });
 
-it('gives a long series its further runs before plain trials get theirs', () => {
-  const firsts = openAll(queueOf(trialsOf(100, (index) => (index < 50 ? {} : { series: 'long' })))).map(({ taken }) => taken[0]?.series);
-  expect(firsts.slice(0, 8)).toEqual([undefined, 'long', undefined, 'long', undefined, 'long', 'long', 'long']);
+it('starts plain trials and lone ones in turn, and then also gives a long series more runs', () => {
+  const trials = trialsOf(400, (index) => (index < 200 ? {} : index < 390 ? { series: 'long' } : { isAlone: true }));
+  const firsts = openAll(queueOf(trials)).map(({ taken: [first] }) => first?.series ?? (first?.isAlone ? 'alone' : 'plain'));
+  expect(firsts.slice(0, 4)).toEqual(['plain', 'long', 'plain', 'alone']);
+  expect(firsts.slice(8, 14)).toEqual(['plain', 'alone', 'long', 'alone', 'long', 'alone']);
 });

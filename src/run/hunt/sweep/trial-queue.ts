@@ -22,7 +22,7 @@ const TRIES = 3;
 const STARTING_PROCESSORS = 2;
 
 /** So many runs begin with plain trials, in turn with the others. */
-const EARLY_RUNS = 3;
+const EARLY_RUNS = 5;
 
 /** Waiting trials that can share a run. */
 interface Group<Trial> {
@@ -76,9 +76,11 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
     const groups = this.#groupsInNeed().toSorted((one, other) => other.gain - one.gain);
-    // The first plain trials find most bugs. Later ones can wait for the runs that have finished a series.
-    const isTurnOfPlain = this.#batches.length % 2 === 0 && this.#batches.length < 2 * EARLY_RUNS;
-    const group = (isTurnOfPlain && groups.find(({ trials: [first] }) => isPlain(first))) || groups[0];
+    // Every second start is for trials that have no run. The others go to plain trials, which find most bugs, and later where they gain most.
+    const starts = this.#batches.length;
+    const isNext = ({ trials: [first], runs }: Group<Trial>): boolean =>
+      starts % 2 === 1 ? runs === 0 : starts < 2 * EARLY_RUNS && isPlain(first);
+    const group = groups.find(isNext) ?? groups[0];
     if (!group) return undefined;
     const [first, ...rest] = group.trials;
     const followers = this.#trials.filter((trial) => this.#waiting.has(trial) && canFollow(first, trial));
