@@ -5,7 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSyn
 import { homedir } from 'node:os';
 import { basename, extname, join, parse } from 'node:path';
 import { z } from 'zod';
-import { shellWords } from '../../src/report/text/shell-words.ts';
+import { shellWords } from '../../src/model/shell-words.ts';
 
 const WORKERS = join(import.meta.dirname, '..', 'workers');
 export const CACHE = join(homedir(), '.cache', 'redlock-chaos', 'bench');

@@ -1,5 +1,5 @@
 /** What a reader of the README types, in order, and what the README says will happen. */
-import { shellWords } from '../../src/report/text/shell-words.ts';
+import { shellWords } from '../../src/model/shell-words.ts';
 import { codeBlocksIn } from './pages.fixture.ts';
 
 export interface ReadmeStep {

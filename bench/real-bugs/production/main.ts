@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { shellWords } from '../../../src/report/text/shell-words.ts';
+import { shellWords } from '../../../src/model/shell-words.ts';
 import { choose, each, exitOnError, interruption } from '../../harness/benchmark.ts';
 import { buildWorker, recipeSchema } from '../../harness/build-worker.ts';
 import { testSchema } from '../../harness/observation.ts';

@@ -1,6 +1,6 @@
 /** Writes the user's command again, with the options that answer a question. */
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
-import { shellWords } from '../../report/text/shell-words.ts';
+import { shellWords } from '../../model/shell-words.ts';
 
 export const logFlagOf = (option: string): string => `--${option.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
 

@@ -36,7 +36,7 @@ export const preflightOf = async (
 };
 
 /** Notes the seed and the skipped runs. @returns the runs to make here: with `--shard`, only a part */
-export const recordSelection = (selection: Selection, { flags, record }: Pick<CommandContext, 'flags' | 'record'>): Selection => {
+export const recordSelection = (selection: Selection, { flags, record }: CommandContext): Selection => {
   record.seed = selection.cells[0]?.seed;
   record.skip(selection.skipped);
   if (!flags.shard) return selection;

@@ -1,14 +1,14 @@
 /** Steps the wall clock of a contender when a fault says so. Node loads it before everything else, so that all libraries find this `Date`. */
 import { openSync, readSync } from 'node:fs';
+import { leadIn } from './clock-lead.ts';
 
-/** A fault changes its first eight bytes: how far this clock is ahead of the machine's, in nanoseconds. */
 const controls = openSync(process.env['REDLOCK_CHAOS_KNOBS'] ?? '', 'r');
 const bytes = Buffer.alloc(8);
 
 const machineTime = Date.now;
 const now = (): number => {
   readSync(controls, bytes, 0, bytes.length, 0);
-  return machineTime() + Number(bytes.readBigInt64LE() / 1_000_000n);
+  return machineTime() + leadIn(bytes);
 };
 
 Date.now = now;

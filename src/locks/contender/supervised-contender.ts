@@ -1,9 +1,9 @@
 /** A contender in a supervisor. A signal goes to its program, and the contender behaves as if it had got that signal too. */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { clockFrom } from '../../model/time.ts';
 import { EndedError } from '../custom/driver.ts';
 import { ProgramFamily } from '../custom/program-family.ts';
-import { leadOfClock } from './clock-lead.ts';
+import { leadIn } from './clock-lead.ts';
 import type { Assignment, FromSupervised, Opening, Signal, ToSupervised } from './protocol.ts';
 import { Run } from './run.ts';
 import { reportEnd, reportFailure, runContender } from './run-contender.ts';
@@ -23,7 +23,7 @@ export class SupervisedContender {
     this.#family = new ProgramFamily({ mark, label, running: suspension.over, onStart: (group) => void tell({ type: 'group', group }) });
     this.#run = new Run({
       tell: async (message) => (this.#isDead ? undefined : tell(message)),
-      wall: controls === undefined ? wall : () => wall() + leadOfClock(controls),
+      wall: controls === undefined ? wall : () => wall() + leadIn(readFileSync(controls)),
       host: { family: this.#family, log: (text) => this.#isDead || appendFileSync(log, text) },
       suspension,
     });

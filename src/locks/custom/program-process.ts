@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
+import { shellWords } from '../../model/shell-words.ts';
 import { hasJustEnded } from '../../servers/runtime/proc-stat.ts';
 import { markingCommand } from '../../servers/runtime/process-family.ts';
 
@@ -32,8 +33,6 @@ const MISSING = 'missing';
 /** A shell adds it to the number of a signal. */
 const SIGNALLED = 128;
 
-const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-
 /** A shell may drop a variable such as `spring.redis.host`, and macOS hides those of its linker from system programs. */
 const survivesShell = (name: string): boolean => /^[a-z_]\w*$/i.test(name) && !name.startsWith('DYLD_');
 
@@ -44,10 +43,10 @@ const startScript = ({ command, environment }: ProgramStart): string => {
   const words = others.length > 0 ? ['/usr/bin/env', ...others, ...(program.includes('=') ? ['nice', '-n0'] : []), ...command] : command;
   return [
     `unset ${START_VARIABLE}`,
-    `command -v -- ${quoted(program)} >/dev/null || { echo ${MISSING} >&4; exit; }`,
+    `command -v -- ${shellWords([program])} >/dev/null || { echo ${MISSING} >&4; exit; }`,
     markingCommand('$$'),
     'echo $$ >&4',
-    `exec ${words.map(quoted).join(' ')} 4>&-`,
+    `exec ${shellWords(words)} 4>&-`,
   ].join('\n');
 };
 

@@ -3,10 +3,10 @@
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import { QUESTIONS } from '../../model/question.ts';
+import { shellWords } from '../../model/shell-words.ts';
 import { DATA_PREFIX, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
-import { shellWords } from '../text/shell-words.ts';
 import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
 export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>

@@ -43,6 +43,12 @@ export class NodeProcesses implements AsyncDisposable {
     return child;
   }
 
+  /** Ends a run's use of it. */
+  giveBack(child: ChildProcess): void {
+    for (const event of ['message', 'exit', 'close', 'error']) child.removeAllListeners(event);
+    this.keep(child);
+  }
+
   /** Nobody else may listen to it any more. A process that has ended is not kept. */
   keep(child: ChildProcess): void {
     if (child.exitCode !== null || child.signalCode !== null) return;

@@ -21,8 +21,7 @@ export class OwnProcess implements ContenderHost {
       // A process that was killed after it sent `idle` ends as any other.
       if (message.type !== 'idle' || this.#isKilled) return listener.onMessage(message);
       this.signal('SIGCONT'); // a fault may have stopped it after its last message
-      for (const event of ['message', 'exit', 'close', 'error']) child.removeAllListeners(event);
-      processes.keep(child);
+      processes.giveBack(child);
       listener.onExit();
       listener.onClose(null, null);
     });

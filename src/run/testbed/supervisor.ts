@@ -13,7 +13,6 @@ const ANSWER_LIMIT: Millis = 10_000;
 
 export class Supervisor implements AsyncDisposable {
   readonly #child: ChildProcess;
-  readonly #processes: NodeProcesses;
   /** The living ones, by their number in the messages. */
   readonly #contenders = new Map<number, Supervised>();
   /** Resolves when the process has ended, or waits for another run. */
@@ -24,7 +23,6 @@ export class Supervisor implements AsyncDisposable {
   constructor(start: Omit<NodeStart, 'controls'>, processes: NodeProcesses) {
     const child = processes.take({ ...start, controls: undefined });
     this.#child = child;
-    this.#processes = processes;
     this.#left = new Promise((resolve) => {
       const leave = (): Supervised[] => {
         this.#isAlive = false;
@@ -33,7 +31,9 @@ export class Supervisor implements AsyncDisposable {
       };
       child.on('message', (message: FromSupervisor) => {
         if (message.type === 'from') this.#receive(message.contender, message.said);
-        if (message.type === 'idle' && !child.killed) this.#giveBack(leave);
+        if (message.type !== 'idle' || child.killed) return;
+        processes.giveBack(child);
+        leave();
       });
       child.once('close', (code, signal) => {
         const orphans = leave();
@@ -69,12 +69,6 @@ export class Supervisor implements AsyncDisposable {
     const supervised = this.#contenders.get(contender);
     if (message.type === 'gone') this.#contenders.delete(contender);
     supervised?.receive(message);
-  }
-
-  #giveBack(leave: () => void): void {
-    for (const event of ['message', 'close', 'error']) this.#child.removeAllListeners(event);
-    this.#processes.keep(this.#child);
-    leave();
   }
 
   /** Its contenders must have ended. */

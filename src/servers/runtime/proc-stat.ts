@@ -32,7 +32,7 @@ export const cpuIn = (stat: string): Millis =>
     .slice(11, 15)
     .reduce((sum, field) => sum + Number(field), 0);
 
-const HAS_PROC = existsSync('/proc/self/stat');
+export const HAS_PROC = existsSync('/proc/self/stat');
 
 /** Whether all its threads have ended, also if its parent has not heard of that yet. False without /proc. */
 export const hasJustEnded = (pid: number): boolean => {

@@ -1,9 +1,9 @@
 /** Information on the processes of this machine, from /proc or, if there is none (macOS), from `ps`. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import type { Millis } from '../../model/time.ts';
 import { everyPid, membersOf } from './group-members.ts';
-import { procStat, stateIn } from './proc-stat.ts';
+import { HAS_PROC, procStat, stateIn } from './proc-stat.ts';
 
 interface Relations {
   readonly pid: number;
@@ -111,7 +111,7 @@ export const fromPs: ProcessTable = {
   commands: () => new Map(ps(['pid', 'command'], '-axww').map(([pid, command]) => [Number(pid), command])),
 };
 
-export const processTable = existsSync('/proc/self/stat') ? fromProc : fromPs;
+export const processTable = HAS_PROC ? fromProc : fromPs;
 
 /** Signals a process, or with a negative id its whole group. */
 export const kill = (pid: number, signal: NodeJS.Signals = 'SIGKILL'): void => {
