@@ -8,9 +8,9 @@ import type { Shard } from '../model/shard.ts';
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Keep } from '../run/conductor/execute.ts';
-import { INFRA_CHOICES } from '../run/testbed/choose-mode.ts';
-import type { Deployment } from '../run/testbed/deployment.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
+import { INFRA_CHOICES } from '../testbed/choose-mode.ts';
+import type { Deployment } from '../testbed/deployment.ts';
 import { MYSQL, withImpliedServers } from './data-options.ts';
 
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;

@@ -6,7 +6,7 @@ import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { LOCKS } from '../../src/locks/built-in/catalogue.ts';
 import { UsageError } from '../../src/model/errors.ts';
 import { findByName } from '../../src/run/planning/find-by-name.ts';
-import { planRun, type RunPlan } from '../../src/run/planning/plan-run.ts';
+import { planRun, type RunPlan } from '../../src/workloads/plan-run.ts';
 
 const TABLE = /(?<=^<!-- outcomes: npm run docs -->\n)(?:\|.*\n)+/gm;
 const NOT_APPLICABLE = '–';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';
-import { CAUSES, huntCauseOf } from '../../src/run/hunt/cause.ts';
+import { CAUSES, huntCauseOf } from '../../src/workloads/lock/hunt/cause.ts';
 
 const FOLDER = new URL('.', import.meta.url).pathname;
 /** A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a second is not. */

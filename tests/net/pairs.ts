@@ -3,7 +3,7 @@ import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { SOUND_LOCKS } from '../../src/locks/built-in/catalogue.ts';
 import { UsageError } from '../../src/model/errors.ts';
 import type { Scenario } from '../../src/model/scenario.ts';
-import { planRun } from '../../src/run/planning/plan-run.ts';
+import { planRun } from '../../src/workloads/plan-run.ts';
 
 export interface Pair {
   readonly scenario: string;

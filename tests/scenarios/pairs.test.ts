@@ -32,7 +32,7 @@ const mechanismsOf = ({ scenario, topology }: Pair): string[] => {
   const story = scenario.stories[topology] as Story;
   return [
     ...kindsOf(ARRANGEMENTS[topology].roles).map(({ name }) => `server ${name}`),
-    // Tests in src/run/faults prove the faults that only the scenario `random` draws.
+    // Tests in src/faults prove the faults that only the scenario `random` draws.
     ...(story.random ? [] : faultsOf(story)).map(({ kind }) => `fault ${kind}`),
     ...story.steps.map(({ when }) => `trigger ${when.on}`),
   ];

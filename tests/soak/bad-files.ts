@@ -10,11 +10,11 @@ import { knownNames } from '../../src/cli/selection/choose-scenarios.ts';
 import { RedlockChaosError } from '../../src/model/errors.ts';
 import type { Scenario } from '../../src/model/scenario.ts';
 import { readRecipe } from '../../src/run/conductor/recipe.ts';
-import { planRun } from '../../src/run/planning/plan-run.ts';
 import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenario.ts';
 import { readComposeFile } from '../../src/servers/runtime/compose/file.ts';
 import { planCluster } from '../../src/servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../src/servers/runtime/package-root.ts';
+import { planRun } from '../../src/workloads/plan-run.ts';
 import { mutate } from './mutate.ts';
 import { oneOf, type Part, rounds, type Soak } from './soak.ts';
 

@@ -7,8 +7,8 @@ import { type Expectation, holds, violates } from '../../model/expectation.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { customLockDefinition } from '../../run/planning/custom-lock-definition.ts';
-import { planRun } from '../../run/planning/plan-run.ts';
+import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
+import { planRun } from '../../workloads/plan-run.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { openBaseline } from './known-outcomes.ts';
 

@@ -1,12 +1,12 @@
 /** Reads what the command line says about a service. */
 
-import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../locks/custom/placeholders.ts';
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
 import { hasInvariant, LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
-import { routeOf } from '../../run/application/work-address/call-route.ts';
-import { checkFreePorts } from '../../run/testbed/placeholder-checks.ts';
+import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
+import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
+import { routeOf } from '../../workloads/application/witness/call-route.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 

@@ -1,15 +1,16 @@
 /** `--stack compose.yml`: the lock's servers are the services that `--env` names. */
-import { openHostNames } from '../../locks/custom/host-names.ts';
+
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { list } from '../../model/phrases.ts';
-import { serversNamedIn } from '../../run/testbed/placeholder-checks.ts';
-import type { UsersServers } from '../../run/testbed/users-servers.ts';
 import { checkServerNames } from '../../servers/kinds/other/server-name.ts';
 import { fetchStackImages } from '../../servers/runtime/docker/stack-images.ts';
 import type { Project } from '../../servers/runtime/stack/project.ts';
 import { chooseStack, portOf, type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
+import { openHostNames } from '../../testbed/drivers/host-names.ts';
+import { serversNamedIn } from '../../testbed/placeholder-checks.ts';
+import type { UsersServers } from '../../testbed/users-servers.ts';
 
 /** The only service of a file need not be named. @throws UsageError */
 export const stackFor = (project: Project, placeholders: readonly string[]): Stack => {

@@ -2,15 +2,11 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../locks/custom/placeholders.ts';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { hasInvariant } from '../../model/service.ts';
 import { clockFrom, type Millis, newOrigin } from '../../model/time.ts';
-import { newProject } from '../../run/testbed/choose-mode.ts';
-import { checkNamesServer } from '../../run/testbed/placeholder-checks.ts';
-import { serverNamesOf, type UsersServers } from '../../run/testbed/users-servers.ts';
 import { acceptsConnections } from '../../servers/kinds/other/knock.ts';
 import { readRunningServers } from '../../servers/kinds/other/running-server.ts';
 import { isServerCommand, readServerCommands } from '../../servers/kinds/other/server-command.ts';
@@ -19,6 +15,10 @@ import { type InspectedServer, inspectServers } from '../../servers/kinds/redis/
 import { tryCommands } from '../../servers/kinds/redis/external/run-keys.ts';
 import { readProject } from '../../servers/runtime/stack/project.ts';
 import { untilAnswered } from '../../servers/until-answered.ts';
+import { newProject } from '../../testbed/choose-mode.ts';
+import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
+import { checkNamesServer } from '../../testbed/placeholder-checks.ts';
+import { serverNamesOf, type UsersServers } from '../../testbed/users-servers.ts';
 import { MYSQL } from '../data-options.ts';
 import { names } from '../options.ts';
 import { flagOf } from '../renamed-options.ts';

@@ -2,16 +2,16 @@
 
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { placeholderNamesIn } from '../../locks/custom/placeholders.ts';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { millis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
-import { idOf } from '../../run/hunt/cause.ts';
-import type { Find } from '../../run/hunt/investigate.ts';
-import { writeScenario } from '../../run/hunt/write-scenario.ts';
+import { placeholderNamesIn } from '../../testbed/drivers/placeholders.ts';
+import { idOf } from '../../workloads/lock/hunt/cause.ts';
+import type { Find } from '../../workloads/lock/hunt/investigate.ts';
+import { writeScenario } from '../../workloads/lock/hunt/write-scenario.ts';
 import { wordsOfService } from '../custom-lock/service-options.ts';
 import { reportOf, terminalOptions } from '../output/terminal.ts';
 import type { RunFlags } from '../run-flags.ts';

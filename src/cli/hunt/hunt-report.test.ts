@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { holds } from '../../model/expectation.ts';
 import { result } from '../../report/result.fixture.ts';
-import { CAUSES, type HuntCause, idOf } from '../../run/hunt/cause.ts';
-import type { Find } from '../../run/hunt/investigate.ts';
-import { type HuntTally, NOTHING_TRIED } from '../../run/hunt/tally.ts';
+import { CAUSES, type HuntCause, idOf } from '../../workloads/lock/hunt/cause.ts';
+import type { Find } from '../../workloads/lock/hunt/investigate.ts';
+import { type HuntTally, NOTHING_TRIED } from '../../workloads/lock/hunt/tally.ts';
 import {
   exitCodeOfHunt,
   findAsData,

@@ -9,11 +9,11 @@ import { drawProof } from '../../report/terminal/proof.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { styleOf, type TerminalOptions } from '../../report/text/style.ts';
 import { wrap } from '../../report/text/wrap.ts';
-import { firstFindingOf, idOf } from '../../run/hunt/cause.ts';
-import type { Find } from '../../run/hunt/investigate.ts';
-import type { NearestCall } from '../../run/hunt/nearest-call.ts';
-import type { SweepProgress, SweepStage } from '../../run/hunt/sweep/sweep.ts';
-import type { HuntTally, SweepTally } from '../../run/hunt/tally.ts';
+import { firstFindingOf, idOf } from '../../workloads/lock/hunt/cause.ts';
+import type { Find } from '../../workloads/lock/hunt/investigate.ts';
+import type { NearestCall } from '../../workloads/lock/hunt/nearest-call.ts';
+import type { HuntTally, SweepTally } from '../../workloads/lock/hunt/tally.ts';
+import type { SweepProgress, SweepStage } from '../../workloads/lock/sweep/sweep.ts';
 
 const nearestInWords = ({ apart, servers }: NearestCall): string =>
   [

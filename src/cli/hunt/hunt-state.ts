@@ -6,7 +6,7 @@ import { UsageError } from '../../model/errors.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
-import { tallySchema } from '../../run/hunt/tally.ts';
+import { tallySchema } from '../../workloads/lock/hunt/tally.ts';
 
 const schema = z.object({ lock: z.string(), topology: z.string(), seed: z.string(), tally: tallySchema });
 export type StoredHunt = z.output<typeof schema>;

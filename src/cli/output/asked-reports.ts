@@ -2,13 +2,13 @@
 import { appendFileSync, createReadStream, existsSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { importFile } from '../../locks/custom/module-driver.ts';
 import { EXIT, messageOf, UsageError } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { REPORTS } from '../../report/catalogue.ts';
 import type { Report, Reported, Runs } from '../../report/report.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
+import { importFile } from '../../testbed/drivers/module-driver.ts';
 import { isModule } from '../options.ts';
 import { terminalOptions } from './terminal.ts';
 

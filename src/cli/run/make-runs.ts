@@ -4,7 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
-import { Slots } from '../../run/testbed/slots.ts';
+import { Slots } from '../../testbed/slots.ts';
 import type { RunOutput } from '../output/run-output.ts';
 import type { Jobs } from '../run-flags.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';

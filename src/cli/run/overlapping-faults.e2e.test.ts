@@ -1,10 +1,10 @@
 /** Faults that overlap, healed in either order: each takes away what is its own, and none ends the run. */
 import { describe, expect, it } from 'vitest';
+import { checkFault } from '../../faults/catalogue.ts';
+import type { AimedFault } from '../../faults/fault.ts';
+import { faultContextOn } from '../../faults/fault-context.fixture.ts';
 import type { FaultSpec, Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { checkFault } from '../../run/faults/catalogue.ts';
-import type { AimedFault } from '../../run/faults/fault.ts';
-import { faultContextOn } from '../../run/faults/fault-context.fixture.ts';
 import { MODES, withCluster } from '../../servers/cluster.fixture.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { RunningCommand } from '../command.fixture.ts';

@@ -7,7 +7,7 @@ import { clockFrom, newOrigin } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import { Progress, type ProgressOptions } from '../../report/terminal/progress.ts';
-import { TestbedPool } from '../../run/testbed/testbed-pool.ts';
+import { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import { listenForInterrupt } from './interrupt.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
 import { InfrastructureError, type RedlockChaosError, UsageError } from '../../model/errors.ts';
-import { customLockDefinition } from '../../run/planning/custom-lock-definition.ts';
+import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { DEFAULTS, type RunFlags } from '../run-flags.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { cellsOf } from './cells.ts';

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
-import { customLockDefinition } from '../../run/planning/custom-lock-definition.ts';
-import { planRun } from '../../run/planning/plan-run.ts';
+import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
+import { planRun } from '../../workloads/plan-run.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags, type ServerOption, trialsOf } from '../run-flags.ts';

@@ -10,7 +10,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../../report/report.ts';
-import type { RunPlan } from '../../run/planning/plan-run.ts';
+import type { RunPlan } from '../../workloads/plan-run.ts';
 
 export interface Pair {
   readonly scenario: Scenario;

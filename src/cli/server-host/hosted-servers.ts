@@ -1,11 +1,10 @@
 /** Servers for tests, with the relays that their clients connect to and the faults that tests ask for. */
 import { rm } from 'node:fs/promises';
+import { withoutContenders } from '../../faults/without-contenders.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { newSeed } from '../../model/random.ts';
 import { ARRANGEMENTS } from '../../model/topology.ts';
-import { withoutContenders } from '../../run/faults/without-contenders.ts';
-import { chooseMode, newProject, openRuntime } from '../../run/testbed/choose-mode.ts';
 import { checkMode } from '../../servers/check-mode.ts';
 import { writeClientFiles } from '../../servers/client-files.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -15,6 +14,7 @@ import { cleanUp } from '../../servers/runtime/leftovers.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
+import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { describeServers } from './describe-servers.ts';
 import type { FaultRequest, ServersDescription, StartRequest } from './protocol.ts';
 import { RequestedFaults } from './requested-faults.ts';

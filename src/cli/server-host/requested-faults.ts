@@ -1,12 +1,12 @@
 /** Faults that a test asks for, one by one, on the servers that it uses. Each is proved before the test goes on. */
 
+import { checkFault } from '../../faults/catalogue.ts';
+import type { AimedFault, FaultContext, Proof } from '../../faults/fault.ts';
+import { successionOf } from '../../faults/target.ts';
 import { until, within } from '../../model/deadline.ts';
 import { InfrastructureError, TooLateError, UsageError } from '../../model/errors.ts';
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { checkFault } from '../../run/faults/catalogue.ts';
-import type { AimedFault, FaultContext, Proof } from '../../run/faults/fault.ts';
-import { successionOf } from '../../run/faults/target.ts';
 
 /** A fault may need more (`healLimit`). */
 const HEAL_LIMIT: Millis = 15_000;

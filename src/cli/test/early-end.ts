@@ -2,7 +2,7 @@
 import { faultsOf, hasTrials, isLongWork, type Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
-import { huntCauseOf, isReported } from '../../run/hunt/cause.ts';
+import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 
 /** Long work and the probes of a trial provoke a failure, as a fault does. */
 const provokes = (story: Story): boolean => isLongWork(story) || hasTrials(story);

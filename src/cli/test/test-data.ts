@@ -3,9 +3,9 @@
 import { RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
-import { DataSweep, topologyOfCases } from '../../run/hunt/data/data-sweep.ts';
-import { StoryRunner } from '../../run/hunt/story-runner.ts';
+import { StoryRunner } from '../../search/story-runner.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
+import { DataSweep, topologyOfCases } from '../../workloads/data/data-sweep.ts';
 import { MYSQL } from '../data-options.ts';
 import { isNoSecret } from '../hunt/hand-back.ts';
 import type { LearnedData } from '../run/data-preflight.ts';

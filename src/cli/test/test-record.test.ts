@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { breachedRun, FOREIGN_DELETE } from '../../report/breach.fixture.ts';
-import type { Find } from '../../run/hunt/investigate.ts';
+import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { TestRecord } from './test-record.ts';
 

@@ -12,9 +12,9 @@ import type { Clock, Origin } from '../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../model/topology.ts';
 import { clientsOf } from '../../servers/kinds.ts';
 import { hasProcessorTime } from '../../servers/runtime/processor-time.ts';
-import type { RunPlan } from '../planning/plan-run.ts';
+import { type Deployment, infraOf } from '../../testbed/deployment.ts';
+import type { RunPlan } from '../../workloads/plan-run.ts';
 import { hasFault } from '../planning/story-steps.ts';
-import { type Deployment, infraOf } from '../testbed/deployment.ts';
 
 interface RunContext {
   readonly plan: RunPlan;

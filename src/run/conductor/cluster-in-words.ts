@@ -3,7 +3,7 @@ import { plural } from '../../model/phrases.ts';
 import { restartsFromDisk } from '../../model/scenario.ts';
 import { NODE_ROLES, type NodeRole, roleDefinition } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import type { RunPlan } from '../planning/plan-run.ts';
+import type { RunPlan } from '../../workloads/plan-run.ts';
 
 /** Asks a Redis, since the user's own compose file may have other settings. */
 const diskInWords = async ({ lockNodes: [node] }: Cluster): Promise<string[]> => {

@@ -12,10 +12,10 @@ import { type ComposeFile, readComposeFile } from '../../servers/runtime/compose
 import { composePath, packageVersion } from '../../servers/runtime/package-root.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
-import type { RunPlan } from '../planning/plan-run.ts';
-import { chooseMode, newProject, openRuntime } from '../testbed/choose-mode.ts';
-import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../testbed/deployment.ts';
-import type { TestbedPool } from '../testbed/testbed-pool.ts';
+import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
+import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../testbed/deployment.ts';
+import type { TestbedPool } from '../../testbed/testbed-pool.ts';
+import type { RunPlan } from '../../workloads/plan-run.ts';
 import { Conductor } from './conductor.ts';
 import { createRunFolder, writeIn } from './folder.ts';
 import { outcomeOf } from './outcome.ts';

@@ -4,10 +4,10 @@ import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
+import type { Contenders } from '../../testbed/contenders.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
+import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
-import { unlessLate } from '../nemesis/unless-late.ts';
-import type { Watch } from '../nemesis/watch.ts';
-import type { Contenders } from '../testbed/contenders.ts';
 
 const LONGEST_STAY: Millis = 2_000;
 /** A holder leaves well before its lease ends. */

@@ -16,7 +16,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
-import type { RunPlan } from '../planning/plan-run.ts';
+import type { RunPlan } from '../../workloads/plan-run.ts';
 import { checkStoredScenario } from '../planning/scenario-file/check-scenario.ts';
 import type { RunFolder } from './folder.ts';
 

@@ -5,10 +5,10 @@ import { missedInWords, RECOVERY } from '../../history/recovery.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { Story } from '../../model/scenario.ts';
 import { type Millis, millis } from '../../model/time.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
+import type { ContenderControl } from '../../testbed/contender-control.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
+import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
-import { unlessLate } from '../nemesis/unless-late.ts';
-import type { Watch } from '../nemesis/watch.ts';
 import type { LiveContention } from './live-contention.ts';
 
 /** Long enough for a program to be started again, and to ask for the lock. */

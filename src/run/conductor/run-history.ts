@@ -3,7 +3,7 @@ import type { HistoryWriter } from '../../history/writer.ts';
 import { TAP } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { LiveHistory, type LiveHistoryOptions } from '../testbed/live-history.ts';
+import { LiveHistory, type LiveHistoryOptions } from '../../testbed/live-history.ts';
 import { Schedule } from './schedule.ts';
 import { Tally } from './tally.ts';
 

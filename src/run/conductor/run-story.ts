@@ -10,12 +10,12 @@ import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts'
 import type { TapControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import type { Stage } from '../application/stage/stage.ts';
+import type { Contenders } from '../../testbed/contenders.ts';
 import { BypassDetector } from '../nemesis/bypass-detector.ts';
 import { InjectedFaults } from '../nemesis/injected-faults.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import { NemesisLog } from '../nemesis/nemesis-log.ts';
-import type { Contenders } from '../testbed/contenders.ts';
+import type { Stage } from '../stage.ts';
 import { fillPermits } from './fill-permits.ts';
 import { LiveContention } from './live-contention.ts';
 import { hasProvedStandstill } from './proved-standstill.ts';

@@ -1,7 +1,7 @@
 /** The contenders' acquire gates: which contenders wait there, and which gates the scenario keeps closed (steps `let` and `keep`). */
 
 import type { HistoryEvent } from '../../model/event.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
+import type { ContenderControl } from '../../testbed/contender-control.ts';
 
 export class AcquireGates {
   readonly #contenders: ContenderControl;

@@ -6,11 +6,11 @@ import type { HistoryEvent } from '../../model/event.ts';
 import { list } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
+import type { ContenderControl } from '../../testbed/contender-control.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
+import type { Watch } from '../../testbed/watch.ts';
 import type { AcquireGates } from './acquire-gates.ts';
 import type { NemesisLog } from './nemesis-log.ts';
-import { unlessLate } from './unless-late.ts';
-import type { Watch } from './watch.ts';
 
 const FILL_LIMIT: Millis = 10_000;
 const ANSWER_LIMIT: Millis = 1_000;

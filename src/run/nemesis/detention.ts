@@ -9,10 +9,10 @@ import { within } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Detain, Step, Workload } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
+import type { ContenderControl } from '../../testbed/contender-control.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
+import type { Watch } from '../../testbed/watch.ts';
 import { HoldObserver } from './hold-observer.ts';
-import { unlessLate } from './unless-late.ts';
-import type { Watch } from './watch.ts';
 
 /** An observation takes a few milliseconds, and longer on a busy machine. */
 const OBSERVATION_LIMIT: Millis = 1_000;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { AimedFault } from '../../faults/fault.ts';
 import { InfrastructureError } from '../../model/errors.ts';
-import type { AimedFault } from '../faults/fault.ts';
 import { Play } from './play.fixture.ts';
 
 let play: Play;

@@ -1,7 +1,7 @@
 /** An event that was written in time counts, even if its writer has not reported it yet. */
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
-import { Watch } from './watch.ts';
+import { Watch } from '../../testbed/watch.ts';
 
 it('reads the file once more before an event counts as missed', async () => {
   const written = new HistoryBuilder().acquireAndEnter('c1').events;

@@ -1,10 +1,10 @@
 /** Writes the nemesis' events to the history: each phase of a fault, and the milestones. */
 
+import type { AimedFault, Proof } from '../../faults/fault.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body, FaultLine, FaultPhase, Milestone } from '../../model/event.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import type { RoundKind } from '../../model/trial.ts';
-import type { AimedFault, Proof } from '../faults/fault.ts';
 
 /** A fault with the step that injected it. */
 export interface InjectedFault {

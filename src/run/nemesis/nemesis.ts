@@ -5,6 +5,9 @@
  * A step may detain a holder: that contender stays in the critical section, so that the fault hits a lock in use.
  */
 
+import { ActiveEffects } from '../../faults/active-effects.ts';
+import { checkFault } from '../../faults/catalogue.ts';
+import type { AimableFault, AimedFault, FailWork, FaultContext, Proof } from '../../faults/fault.ts';
 import { grantingNodes } from '../../history/grant.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
@@ -16,10 +19,10 @@ import { askerNames, DEFAULT_LIMIT, hasTrials, inMillis, type Step, type Story }
 import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import { ActiveEffects } from '../faults/active-effects.ts';
-import { checkFault } from '../faults/catalogue.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
-import type { AimableFault, AimedFault, FailWork, FaultContext, Proof } from '../faults/fault.ts';
+import type { ContenderControl } from '../../testbed/contender-control.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
+import type { Watch } from '../../testbed/watch.ts';
+import { type TrialRunner, Trials, type TrialsOptions } from '../../workloads/lock/trials/trials.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Companions } from './companions.ts';
 import { type Detainer, Detention } from './detention.ts';
@@ -27,10 +30,7 @@ import type { InjectedFaults } from './injected-faults.ts';
 import { whyLate } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { Promotions } from './promotions.ts';
-import { type TrialRunner, Trials, type TrialsOptions } from './trial/trials.ts';
 import { waitFor } from './triggers.ts';
-import { unlessLate } from './unless-late.ts';
-import type { Watch } from './watch.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
 /** `event`: what triggered the step. Absent if it begins at a time, or without its trigger. `missed`: the story ends here. */

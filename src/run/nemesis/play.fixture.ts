@@ -1,19 +1,19 @@
 /** Plays a story to real contenders inside this process, with a fake clock. Only the channel by which the nemesis controls them is faked. */
 
+import { ActiveEffects } from '../../faults/active-effects.ts';
 import { Tail } from '../../history/tail.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
-import { type Actor, Stage, WORKLOAD } from '../../locks/contender/stage.fixture.ts';
 import { randomFrom } from '../../model/random.ts';
 import type { Step, Story, Workload } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import { ActiveEffects } from '../faults/active-effects.ts';
-import type { ContenderControl } from '../faults/contender-control.ts';
+import { type Actor, Stage, WORKLOAD } from '../../testbed/contender/stage.fixture.ts';
+import type { ContenderControl } from '../../testbed/contender-control.ts';
+import { Watch } from '../../testbed/watch.ts';
 import { InjectedFaults } from './injected-faults.ts';
 import { Nemesis } from './nemesis.ts';
 import { NemesisLog } from './nemesis-log.ts';
 import type { TriggerContext } from './triggers.ts';
-import { Watch } from './watch.ts';
 
 const NODE = { name: 'redis-1' };
 /** No server runs here, so no key is ever seen. */

@@ -3,8 +3,8 @@ import { until } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { SUCCESSION_INTERVAL, type Succession } from '../../servers/server.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
 import type { NemesisLog } from './nemesis-log.ts';
-import { unlessLate } from './unless-late.ts';
 
 export interface PromotionsOptions {
   readonly cluster: Cluster;

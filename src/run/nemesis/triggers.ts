@@ -1,5 +1,7 @@
 /** Waits for the trigger of a step. */
 
+import type { FaultContext } from '../../faults/fault.ts';
+import { findNodes } from '../../faults/target.ts';
 import type { RunPeriods } from '../../history/run-periods.ts';
 import { TAP } from '../../model/conversation.ts';
 import { pause, until } from '../../model/deadline.ts';
@@ -8,9 +10,7 @@ import { processOf } from '../../model/life.ts';
 import { draw } from '../../model/random.ts';
 import { inMillis, type Trigger } from '../../model/scenario.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
-import type { FaultContext } from '../faults/fault.ts';
-import { findNodes } from '../faults/target.ts';
-import type { Watch } from './watch.ts';
+import type { Watch } from '../../testbed/watch.ts';
 
 export interface TriggerContext extends FaultContext {
   readonly watch: Watch;

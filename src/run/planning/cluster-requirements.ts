@@ -4,7 +4,7 @@ import { UsageError } from '../../model/errors.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { type ClusterRequirements, planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
-import type { RunPlan } from './plan-run.ts';
+import type { RunPlan } from '../../workloads/plan-run.ts';
 import { wrongServers } from './scenario-file/wrong-names.ts';
 
 /** Links to external servers replace the links to independent Redis. */

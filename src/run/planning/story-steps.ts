@@ -1,4 +1,6 @@
 /** Questions about the steps of a story, and a way to change them. */
+
+import { isAboutVotes } from '../../faults/target.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import {
   type FaultSpec,
@@ -10,7 +12,6 @@ import {
   type Trigger,
   type TriggerEvent,
 } from '../../model/scenario.ts';
-import { isAboutVotes } from '../faults/target.ts';
 
 export const mapSteps = (story: Story, change: (step: Step, index: number) => Step): Story => ({
   ...story,

@@ -26,9 +26,9 @@ export interface NodeProgram {
 type ProgramName =
   | 'bin/redlock-chaos'
   | 'bin/run-for-test'
-  | 'src/locks/contender/main'
-  | 'src/locks/contender/supervisor'
-  | 'src/locks/contender/clock-steps'
+  | 'src/testbed/contender/main'
+  | 'src/testbed/contender/supervisor'
+  | 'src/testbed/contender/clock-steps'
   | 'src/cli/server-host/main'
   | 'src/servers/tap-thread'
   | 'src/logs/log-thread';

@@ -1,5 +1,6 @@
 /** Checks a scenario from a user's file or from a replayed run, and fills in its defaults. */
 import { z } from 'zod';
+import { FAULTS } from '../../../faults/catalogue.ts';
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { isRecord } from '../../../model/is-record.ts';
@@ -7,7 +8,6 @@ import type { Scenario, Trigger } from '../../../model/scenario.ts';
 import { parseThreshold } from '../../../model/threshold.ts';
 import type { Millis } from '../../../model/time.ts';
 import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
-import { FAULTS } from '../../faults/catalogue.ts';
 import { type FileMistake, findMistakes } from './mistakes.ts';
 import { below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';

@@ -1,12 +1,12 @@
 /** Finds faults that cannot act on the servers of their story. The story may have other mistakes, so its shape is not assumed. */
 
+import { checkFault } from '../../../faults/catalogue.ts';
+import type { CheckedFault } from '../../../faults/fault.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { isRecord } from '../../../model/is-record.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { checkFault } from '../../faults/catalogue.ts';
-import type { CheckedFault } from '../../faults/fault.ts';
-import { missingAmong } from '../fit/abilities.ts';
+import { missingAmong } from '../abilities.ts';
 import { type FileMistake, quote } from './mistakes.ts';
 import { at, entriesOf, textsIn } from './raw-scenario.ts';
 

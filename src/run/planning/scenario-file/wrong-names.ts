@@ -1,10 +1,10 @@
 /** Finds names of locks and servers that do not exist, and of faults that do not fit these servers. The scenario may have other mistakes, so its shape is not assumed. */
 
+import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../../faults/target.ts';
 import { isRecord } from '../../../model/is-record.ts';
 import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../../model/topology.ts';
 import type { ComposeFile } from '../../../servers/runtime/compose/file.ts';
 import { servicesFor } from '../../../servers/runtime/compose/plan-cluster.ts';
-import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../faults/target.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
 import { type FileMistake, quote } from './mistakes.ts';

@@ -1,0 +1,44 @@
+/** Makes one statement of a contender time out on PostgreSQL, which also aborts its transaction. */
+
+import { z } from 'zod';
+import type { Trap } from '../model/trap.ts';
+import { aimAtContenders } from './contender-fault.ts';
+import { defineFault, type Proof } from './fault.ts';
+import { contenderSelector } from './target.ts';
+
+const parameters = z.strictObject({
+  kind: z.literal('fail-statement'),
+  contender: contenderSelector(),
+  shape: z.string().describe('As in the `request` lines of a history.'),
+});
+
+export const failStatement = defineFault({
+  kind: 'fail-statement',
+  sentence: "Answer a contender's next PostgreSQL statement of this shape with a statement timeout.",
+  parameters,
+  async aim({ contender, shape }, context) {
+    return aimAtContenders(context, contender, 'fail a statement of', (name) => {
+      let trap: Trap | undefined;
+      return {
+        async inject() {
+          trap = await context.tap.setTrap({
+            contender: name,
+            topics: ['lock', 'other'],
+            shape,
+            count: 1,
+            holds: 'request',
+            scope: 'connection',
+          });
+        },
+        async prove(): Promise<Proof> {
+          const request = await trap?.sprung;
+          const proved = request?.errors.includes('statement-timeout') === true;
+          await (proved ? trap?.fail('statement-timeout') : trap?.lift());
+          return { proved, detail: `${request?.text} ${proved ? 'has timed out' : 'cannot time out'}` };
+        },
+        heal: async () => trap?.lift(),
+        proveHealed: async () => ({ proved: true, detail: 'statements pass again' }),
+      };
+    });
+  },
+});

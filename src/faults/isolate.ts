@@ -1,0 +1,57 @@
+/** Cuts all links of nodes: the node runs, and only we can reach it. */
+import { z } from 'zod';
+import { UsageError } from '../model/errors.ts';
+import type { Node } from '../servers/cluster.ts';
+import type { Link } from '../servers/links/links.ts';
+import { combineProofs } from './combine-faults.ts';
+import { defineFault, type FaultContext, type Proof } from './fault.ts';
+import { aimAtNodes } from './node-fault.ts';
+import { prepareArrival, probeLink, proveWhole } from './probed-link.ts';
+import { nodeNamesIn, selector } from './target.ts';
+import { blackHole } from './toxics.ts';
+
+const parameters = z.strictObject({ kind: z.literal('isolate'), nodes: selector });
+
+/** Sentinels share their links, and so do replicas that no fault names. @throws UsageError if the node has no links of its own to cut */
+const refuseShared = async ({ name, role }: Node, links: readonly Link[], { cluster }: FaultContext): Promise<void> => {
+  const ownLinks = links.some(({ from }) => from === name);
+  const asks = role === 'sentinel' || (role === 'replica' && (await cluster.succession?.primary()) !== name);
+  if (asks && !ownLinks)
+    throw new UsageError(`isolate: ${name} shares its own links with others`, {
+      hint: 'A replica gets links of its own where it is named (nodes: redis-7); a sentinel can be paused or killed.',
+    });
+};
+
+export const isolate = defineFault({
+  kind: 'isolate',
+  sentence: 'Cut all links of nodes, both ways: contenders, sentinels, replicas, and their own to others where they are named.',
+  parameters,
+  // A node that is named gets links of its own.
+  needs: ({ nodes }) => ({ nodesWithOwnLinks: nodeNamesIn(nodes), outages: true, keyServers: true, abilities: ['server-links'] }),
+  aim: ({ nodes }, context) =>
+    aimAtNodes(
+      context,
+      nodes,
+      (names) => `isolate ${names}`,
+      async (node) => {
+        const links = context.cluster.links.filter(({ to, from }) => to === node.name || from === node.name);
+        await refuseShared(node, links, context);
+        const probed = await Promise.all(links.filter(({ ofContenders }) => ofContenders).map((link) => probeLink(context, link, node)));
+        const arrivals = await Promise.all(probed.map(prepareArrival));
+        const prove = async (): Promise<Proof> => {
+          const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
+          const through = seen.filter(({ stood, answered, arrived }) => !stood || answered || arrived).length;
+          const direct = await node.server.answers();
+          return {
+            proved: through === 0 && direct,
+            detail: `${through} of ${probed.length} probes to ${node.name} got through or lost their connection; it ${direct ? 'answers' : 'does not answer'} its admin link`,
+          };
+        };
+        return {
+          ...blackHole(links, 'isolate', 'both', prove),
+          targets: links.map(({ name }) => name),
+          proveHealed: () => combineProofs(probed.map(proveWhole)),
+        };
+      },
+    ),
+});

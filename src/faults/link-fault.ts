@@ -1,0 +1,86 @@
+/** What all faults on contenders' links share: how they find the links, and a probe over each that proves the fault and its healing. */
+import { z } from 'zod';
+import { UsageError } from '../model/errors.ts';
+import { list } from '../model/phrases.ts';
+import { isContenderName, type NodeSelector } from '../model/scenario.ts';
+import type { Node } from '../servers/cluster.ts';
+import type { Link } from '../servers/links/links.ts';
+import { combineFaults } from './combine-faults.ts';
+import type { AimedFault, FaultActions, FaultContext, FaultNeeds, Proof } from './fault.ts';
+import { type ProbedLink, probeLink, proveWhole } from './probed-link.ts';
+import { contenderSelector, findContenders, findNodes, selector } from './target.ts';
+
+/** Parameters of every fault on links. `from`: all contenders, or some by name. */
+export const linkParameters = { nodes: selector, from: contenderSelector('contenders').default('contenders') };
+export const direction = z
+  .enum(['upstream', 'downstream', 'both'])
+  .describe('upstream: from contenders to nodes. downstream: back to contenders.');
+
+interface LinkParameters {
+  readonly nodes: NodeSelector;
+  readonly from: NodeSelector;
+}
+
+export const linkNeeds = ({ from }: Pick<LinkParameters, 'from'>): Partial<FaultNeeds> => {
+  const names = typeof from === 'string' ? [from] : from;
+  if (names.includes('contenders')) return {};
+  return { contenders: names.every(isContenderName) ? names : 'all' };
+};
+
+/** What one kind of fault does to one link. */
+export interface LinkFaultActions extends Omit<FaultActions, 'proveHealed'> {
+  /** Adds to the proof of the healing, in words. */
+  healed?(): string;
+}
+
+const linksFrom = (context: FaultContext, from: NodeSelector): ((link: Link) => boolean) => {
+  if ([from].flat().includes('contenders')) return ({ ofContenders }) => ofContenders;
+  const names = findContenders(context, from);
+  return (link) => names.includes(link.from);
+};
+
+const TRAFFIC = {
+  both: (clients: string, servers: string) => `the link from ${clients} to ${servers}`,
+  upstream: (clients: string, servers: string) => `requests from ${clients} to ${servers}`,
+  downstream: (clients: string, servers: string) => `replies from ${servers} to ${clients}`,
+};
+
+/** @throws UsageError if contenders have no such link, InfrastructureError if one is blocked already */
+export const aimAtLinks = async (
+  context: FaultContext,
+  { nodes, from, direction = 'both' }: LinkParameters & { readonly direction?: keyof typeof TRAFFIC },
+  verb: string,
+  actions: (link: ProbedLink) => LinkFaultActions | Promise<LinkFaultActions>,
+): Promise<AimedFault> => {
+  const found = await findNodes(context, nodes);
+  const wanted = linksFrom(context, from);
+  const links = found.flatMap((node) =>
+    context.cluster.links.filter((link) => link.to === node.name && wanted(link)).map((link) => ({ link, node })),
+  );
+  if (links.length === 0) throw new UsageError(`${String(from)} have no link to ${found.map(({ name }) => name).join(', ')}`);
+  const faults = links.map(({ link, node }) => linkFault(context, link, node, actions));
+  const sources = from === 'contenders' ? 'contenders' : [...new Set(links.map(({ link }) => link.from))].join(', ');
+  return combineFaults(await Promise.all(faults), `${verb} ${TRAFFIC[direction](sources, list(found.map(({ name }) => name)))}`);
+};
+
+const linkFault = async (
+  context: FaultContext,
+  link: Link,
+  node: Node,
+  actionsOf: (link: ProbedLink) => LinkFaultActions | Promise<LinkFaultActions>,
+): Promise<AimedFault> => {
+  const probed = await probeLink(context, link, node);
+  const actions = await actionsOf(probed);
+  return {
+    targets: [link.name],
+    nodes: [node.name],
+    words: link.name,
+    inject: actions.inject,
+    prove: actions.prove,
+    heal: actions.heal,
+    async proveHealed(): Promise<Proof> {
+      const { proved, detail } = await proveWhole(probed);
+      return { proved, detail: actions.healed ? `${detail}; ${actions.healed()}` : detail };
+    },
+  };
+};

@@ -1,0 +1,45 @@
+/** Stops nodes without ending them: connections stay open, and data waits in their sockets. */
+import { z } from 'zod';
+import type { Millis } from '../model/time.ts';
+import { defineFault, type Proof } from './fault.ts';
+import { aimAtNodes } from './node-fault.ts';
+import { selector } from './target.ts';
+
+const SILENCE: Millis = 100;
+const THAW_LIMIT: Millis = 5_000;
+
+const parameters = z.strictObject({
+  kind: z.literal('pause'),
+  nodes: selector,
+  how: z.enum(['stop', 'freeze']).default('stop').describe("stop: SIGSTOP. freeze: the engine's pause."),
+});
+
+export const pauseFault = defineFault({
+  kind: 'pause',
+  sentence: "Stop nodes (SIGSTOP, or `freeze`: the engine's pause) and let them go on when healed.",
+  parameters,
+  needs: () => ({ processes: true }),
+  aim({ nodes, how }, context) {
+    const { runtime } = context.cluster;
+    return aimAtNodes(
+      context,
+      nodes,
+      (names) => `pause ${names}`,
+      ({ name, server }) => ({
+        inject: () => runtime.pause(name, how),
+        async prove(): Promise<Proof> {
+          const [state, answers] = [await runtime.state(name), await server.answers(SILENCE)];
+          return {
+            proved: state === 'stopped' && !answers,
+            detail: `${name}: process ${state}, ${answers ? 'still answers' : 'silent on its admin link'}`,
+          };
+        },
+        heal: () => runtime.resume(name, how),
+        async proveHealed(): Promise<Proof> {
+          await server.answered(THAW_LIMIT);
+          return { proved: true, detail: `${name} answers its admin link` };
+        },
+      }),
+    );
+  },
+});

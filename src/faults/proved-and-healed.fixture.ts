@@ -1,0 +1,39 @@
+/** Injects one fault after the other into a cluster, and expects each to be proved and healed. */
+import { expect } from 'vitest';
+import type { FaultSpec } from '../model/scenario.ts';
+import type { Cluster } from '../servers/cluster.ts';
+import { checkFault } from './catalogue.ts';
+import type { Proof } from './fault.ts';
+import { faultContextOn } from './fault-context.fixture.ts';
+
+/** What every server can show that has a clock to be stepped. */
+export const COMMON_FAULTS: readonly FaultSpec[] = [
+  { kind: 'cut', direction: 'upstream' },
+  { kind: 'cut', direction: 'downstream' },
+  { kind: 'hold-replies' },
+  { kind: 'latency', latency: 120 },
+  { kind: 'reset' },
+  { kind: 'refuse' },
+  { kind: 'pause' },
+  { kind: 'step-clock', by: -3_000 },
+  { kind: 'kill' },
+];
+
+/** These find their target themselves. */
+const OF_THE_PRIMARY = ['cut-replication', 'isolate-primary', 'planned-failover'];
+
+const seenIn = ({ proved, detail }: Proof): true | string => proved || detail;
+
+/** `nodes`: the target of all other faults. */
+export const expectProvedAndHealed = async (cluster: Cluster, nodes: string, kinds: readonly FaultSpec[]): Promise<void> => {
+  const faults = kinds.map((spec) => ({ ...spec, ...(!OF_THE_PRIMARY.includes(spec.kind) && { nodes }) }));
+  const seen: (readonly [FaultSpec, true | string, true | string])[] = [];
+  for (const spec of faults) {
+    const fault = await checkFault(spec).aim(faultContextOn(cluster));
+    await fault.inject();
+    const proof = await fault.prove();
+    await fault.heal();
+    seen.push([spec, seenIn(proof), seenIn(await fault.proveHealed())]);
+  }
+  expect(seen).toEqual(faults.map((spec) => [spec, true, true]));
+};

@@ -1,0 +1,66 @@
+/**
+ * Ends connections as soon as data moves on them. Toxiproxy closes those from before the fault, and resets new ones. Idle connections stay
+ * open, and the proof of the healing counts them.
+ */
+import { z } from 'zod';
+import { until } from '../model/deadline.ts';
+import { plural } from '../model/phrases.ts';
+import type { Millis } from '../model/time.ts';
+import type { Toxic } from '../servers/links/links.ts';
+import { defineFault, type Proof } from './fault.ts';
+import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
+import { withToxics } from './toxics.ts';
+
+const parameters = z.strictObject({
+  kind: z.literal('reset'),
+  ...linkParameters,
+  direction: z.enum(['upstream', 'downstream']).default('downstream'),
+});
+
+const ANSWER_LIMIT: Millis = 1_000;
+const GONE_LIMIT: Millis = 1_000;
+
+export const reset = defineFault({
+  kind: 'reset',
+  sentence:
+    "End connections on contenders' links to nodes when data moves: upstream before the command arrives, downstream after it was applied. Those that stood are closed, new ones reset.",
+  parameters,
+  needs: (spec) => ({ ...linkNeeds(spec), abilities: ['protocol'] }),
+  aim: (spec, context) =>
+    aimAtLinks(context, spec, 'reset', async ({ link, node, probe }) => {
+      const { server } = node;
+      const probeId = await probe.id?.();
+      const before = (await server.connections?.()) ?? [];
+      const toxic: Toxic = { name: 'reset', type: 'reset_peer', direction: spec.direction, attributes: { timeout: 0 } };
+      /** Undefined if the node does not answer. */
+      let idle: number | undefined;
+      const countIdle = async (): Promise<number> => {
+        // The node notices the end of a connection later than the client. The probe's connection was the last to end.
+        const settled = async (): Promise<readonly string[] | undefined> => {
+          const now = (await server.connections?.()) ?? [];
+          return probeId !== undefined && now.includes(probeId) ? undefined : now;
+        };
+        const now = await until(GONE_LIMIT, 'the end of the connection', settled).catch(async () => (await server.connections?.()) ?? []);
+        return before.filter((id) => now.includes(id)).length;
+      };
+      /** The probe's own command moves data, so its connection must end before the answer comes. A late answer alone proves nothing. */
+      const actions = withToxics([link], [toxic], async (): Promise<Proof> => {
+        const connection = probe.connection;
+        const answered = await probe.answers(ANSWER_LIMIT);
+        const ended = connection !== undefined && probe.connection !== connection;
+        const seen = answered ? 'was answered' : ended ? 'ended its connection' : 'was not answered, and its connection stands';
+        return { proved: !answered && ended, detail: `a probe over ${link.name} ${seen}` };
+      });
+      return {
+        ...actions,
+        async heal() {
+          idle = await countIdle().catch(() => undefined);
+          await actions.heal();
+        },
+        healed: () =>
+          idle === undefined || !server.connections
+            ? `${node.name} could not be asked how many connections lay idle`
+            : `${plural(idle, 'connection')} of ${before.length} to ${node.name} lay idle and ${idle === 1 ? 'was' : 'were'} not reset`,
+      };
+    }),
+});

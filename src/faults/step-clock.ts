@@ -1,0 +1,51 @@
+/** Steps nodes' wall clocks while they run. Keys expire by the wall clock, so leases end early or late. */
+import { z } from 'zod';
+import type { Millis } from '../model/time.ts';
+import type { Node } from '../servers/cluster.ts';
+import { sum } from './active-effects.ts';
+import { LEAST_STEP, proveLead } from './clock-lead.ts';
+import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
+import { aimAtNodes, provedIfItRuns } from './node-fault.ts';
+import { selector } from './target.ts';
+
+/** Milliseconds; negative: backward. */
+export const clockStep = z
+  .number()
+  .refine((by) => Math.abs(by) >= LEAST_STEP, `at least ${LEAST_STEP} ms, or it cannot be proved`)
+  .describe('Milliseconds forward, or back if negative.');
+
+const parameters = z.strictObject({ kind: z.literal('step-clock'), nodes: selector, by: clockStep });
+
+/** The steps of several faults add up. */
+const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext): FaultActions => {
+  const clock = `clock of ${node.name}`;
+  const prove = (): Promise<Proof> =>
+    proveLead({
+      label: `${node.name}'s TIME, against the ledger's,`,
+      clock: () => node.server.time(),
+      reference: () => cluster.node('ledger').server.time(),
+      expected: sum(activeEffects.valuesFor(clock)),
+      by,
+    });
+  return {
+    ...activeEffects.add(clock, by, (all) => cluster.runtime.setProcessControl(node.name, 'clock', sum(all))),
+    prove,
+    proveHealed: () => provedIfItRuns(node, prove),
+  };
+};
+
+export const inSeconds = (by: Millis): string => `${by > 0 ? '+' : '-'}${Math.abs(by) / 1_000} s`;
+
+export const stepClock = defineFault({
+  kind: 'step-clock',
+  sentence: "Step nodes' wall clocks forward or back, live, and nobody else's.",
+  parameters,
+  needs: () => ({ keyServers: true, processControls: true }),
+  aim: ({ nodes, by }, context) =>
+    aimAtNodes(
+      context,
+      nodes,
+      (names) => `step the clock of ${names} by ${inSeconds(by)}`,
+      (node) => step(node, by, context),
+    ),
+});

@@ -1,0 +1,90 @@
+/** Limits nodes to a share of one CPU. */
+import { z } from 'zod';
+import { until } from '../model/deadline.ts';
+import { UsageError } from '../model/errors.ts';
+import { type Millis, millis } from '../model/time.ts';
+import type { Node } from '../servers/cluster.ts';
+import { THROTTLE_PERIOD } from '../servers/runtime/runtime.ts';
+import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
+import { aimAtNodes, provedIfItRuns } from './node-fault.ts';
+import { selector } from './target.ts';
+
+const SHOWN_LIMIT: Millis = 3_000;
+
+const parameters = z.strictObject({
+  kind: z.literal('throttle'),
+  nodes: selector,
+  share: z.number().min(0.01).max(0.9).describe('The share of one CPU that is left, such as 0.1.'),
+});
+
+/** If several faults throttle a node, the smallest share of CPU applies. */
+const slow = (node: Node, share: number, { cluster: { runtime }, clock, activeEffects }: FaultContext): FaultActions => {
+  const { server } = node;
+  if (!server.doWork || !server.cpuTime) throw new UsageError(`throttle: ${node.name} does not tell how much it works`);
+  const [effort, cpuTime] = [server.doWork.bind(server), server.cpuTime.bind(server)];
+  const cpu = `CPU of ${node.name}`;
+  const effect = activeEffects.add(cpu, share, (all) => runtime.throttle(node.name, Math.min(1, ...all)));
+  /** Makes the node work. `took`: elapsed time, which a loaded machine lengthens. `used`: CPU time, which it does not. */
+  const work = async (): Promise<{ readonly took: Millis; readonly used: Millis }> => {
+    const [began, before] = [clock.now(), await cpuTime()];
+    let used = 0;
+    // Enough work to use up the share, at whichever point of a period it begins.
+    while (used < THROTTLE_PERIOD) {
+      await effort();
+      used = (await cpuTime()) - before;
+    }
+    return { took: millis(clock.now() - began), used };
+  };
+  /** Repeats `look` until it proves something: throttling shows only while the node works. */
+  const shown = async (what: string, look: () => Promise<Proof>): Promise<Proof> => {
+    let last: Proof = { proved: false, detail: `${node.name} did not end its work` };
+    const proved = async (): Promise<Proof | undefined> => {
+      last = await look();
+      return last.proved ? last : undefined;
+    };
+    return until(SHOWN_LIMIT, what, proved).catch(() => last);
+  };
+  let before = 0;
+  return {
+    async inject() {
+      before = await runtime.throttled(node.name);
+      await effect.inject();
+    },
+    /** The kernel throttled it, which load alone does not cause, and the work took longer than its CPU time. */
+    prove: () =>
+      shown('throttling', async () => {
+        const { took, used } = await work();
+        const times = (await runtime.throttled(node.name)) - before;
+        return {
+          proved: times > 0 && took * (1 + share) > 2 * used,
+          detail: `${node.name} was throttled in ${times} periods; ${used.toFixed(0)} ms of work took ${took.toFixed(0)} ms`,
+        };
+      }),
+    heal: effect.heal,
+    async proveHealed(): Promise<Proof> {
+      if (activeEffects.valuesFor(cpu).length > 0) return { proved: true, detail: `other faults still hold ${node.name} back` };
+      return provedIfItRuns(node, () =>
+        shown('no throttling', async () => {
+          const earlier = await runtime.throttled(node.name);
+          const { took } = await work();
+          const times = (await runtime.throttled(node.name)) - earlier;
+          return { proved: times === 0, detail: `${node.name} was throttled in ${times} periods during ${took.toFixed(0)} ms of work` };
+        }),
+      );
+    },
+  };
+};
+
+export const throttle = defineFault({
+  kind: 'throttle',
+  sentence: 'Leave nodes a share of one CPU.',
+  parameters,
+  needs: () => ({ processes: true, keyServers: true, throttleCounts: true }),
+  aim: ({ nodes, share }, context) =>
+    aimAtNodes(
+      context,
+      nodes,
+      (names) => `throttle ${names} to ${Math.round(share * 100)} %`,
+      (node) => slow(node, share, context),
+    ),
+});

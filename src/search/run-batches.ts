@@ -1,0 +1,50 @@
+/** Starts a batch of trials whenever the queue needs one and the machine has room. A batch may give trials back. */
+import { type OnInternalError, reportingTo } from '../model/errors.ts';
+import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
+import type { Batch } from './batch.ts';
+import type { TrialQueue } from './trial-queue.ts';
+
+/** Resolves when another run may start. Disposing of the result frees its place. */
+export type Admit = () => Promise<Disposable>;
+
+interface RunOptions<Trial extends PlannedTrial> {
+  readonly admit: Admit;
+  readonly signal: AbortSignal;
+  readonly onInternalError: OnInternalError;
+  /** Resolves to `overloaded` if the lock did not bear so many runs at once. */
+  readonly run: (batch: Batch<Trial>, runsAtOnce: () => number) => Promise<'done' | 'overloaded'>;
+}
+
+/** @throws the first error that is not internal, once all runs have cleaned up */
+export const runBatches = async <Trial extends PlannedTrial>(
+  queue: TrialQueue<Trial>,
+  { admit, signal, run, onInternalError }: RunOptions<Trial>,
+): Promise<void> => {
+  const running = new Set<Promise<unknown>>();
+  const errors: unknown[] = [];
+  let limit = Number.POSITIVE_INFINITY;
+  const goesOn = (): boolean => !signal.aborted && errors.length === 0;
+  const runNext = async (place: Disposable): Promise<void> => {
+    using _ = place;
+    if (!goesOn()) return;
+    const batch = queue.open();
+    if (!batch) return;
+    const outcome = await run(batch, () => running.size).catch(reportingTo(onInternalError));
+    batch.close();
+    // Each trial gets a run of its own, so that an internal error costs only the one that causes it.
+    if (!outcome && batch.planned.length > 1) queue.separate(batch.taken);
+    limit = outcome === 'overloaded' ? Math.max(1, Math.min(limit, running.size) - 1) : limit + 0.5;
+  };
+  while (goesOn() && (queue.needsRun || running.size > 0)) {
+    if (!queue.needsRun || running.size + 1 > limit) {
+      await Promise.race([...running, queue.nextClose()]);
+      continue;
+    }
+    const batch = runNext(await admit())
+      .catch((error: unknown) => errors.push(error))
+      .finally(() => running.delete(batch));
+    running.add(batch);
+  }
+  await Promise.all(running);
+  if (errors.length > 0) throw errors[0];
+};

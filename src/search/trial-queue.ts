@@ -1,0 +1,152 @@
+/** Deals trials to runs. A run keeps its servers and processes, and takes the next trial whenever it is free. Another starts only if that pays. */
+
+import { availableParallelism } from 'node:os';
+import type { Millis } from '../model/time.ts';
+import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
+import { Batch } from './batch.ts';
+
+interface QueueOptions<Trial> {
+  readonly timeOf: (trial: Trial) => Millis;
+  /** How long a run takes to start. */
+  readonly startTime: Millis;
+  /** How long it then waits before its first trial. */
+  readonly warmUp?: Millis;
+  readonly processors?: number;
+}
+
+/** Limits on the size of a story and of its history. */
+const [MOST_STEPS, LONGEST_BATCH] = [200, 120_000];
+/** How often a trial is run until it has an answer. */
+const TRIES = 3;
+/** A run starts its servers and its programs side by side, and so keeps about this many processors busy. */
+const STARTING_PROCESSORS = 2;
+
+/** So many runs begin with plain trials, in turn with the others. */
+const EARLY_RUNS = 5;
+
+/** Waiting trials that can share a run. */
+interface Group<Trial> {
+  readonly trials: readonly [Trial, ...Trial[]];
+  /** The runs that work on them, now or after a series. */
+  readonly runs: number;
+  /** How much sooner they would be done with one more. */
+  readonly gain: Millis;
+}
+
+const isPlain = ({ isAlone, series }: PlannedTrial): boolean => !isAlone && series === undefined;
+
+const canShare = (one: PlannedTrial, other: PlannedTrial): boolean =>
+  !one.isAlone && !other.isAlone && one.ttl === other.ttl && one.series === other.series;
+
+/** A run that has finished a series goes on with plain trials. */
+const canFollow = (first: PlannedTrial, later: PlannedTrial): boolean =>
+  first.series !== undefined && !first.isAlone && isPlain(later) && first.ttl === later.ttl;
+
+export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
+  readonly #options: QueueOptions<Trial>;
+  /** All trials, the most telling first. */
+  #trials: readonly Trial[];
+  readonly #waiting: Set<Trial>;
+  readonly #failures = new Map<Trial, number>();
+  readonly #batches: Batch<Trial>[] = [];
+  #onClose = (): void => {};
+
+  constructor(trials: readonly Trial[], options: QueueOptions<Trial>) {
+    this.#options = options;
+    this.#trials = trials;
+    this.#waiting = new Set(trials);
+  }
+
+  /** The number of trials that no run has taken. */
+  get size(): number {
+    return this.#waiting.size;
+  }
+
+  get needsRun(): boolean {
+    return this.#groupsInNeed().length > 0;
+  }
+
+  /** Resolves when a batch takes no more trials. Its run may go on for long, to confirm a find. */
+  nextClose(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onClose = resolve;
+    });
+  }
+
+  /** The batch of another run, if one is needed. Close it when that run ends. */
+  open(): Batch<Trial> | undefined {
+    const groups = this.#groupsInNeed().toSorted((one, other) => other.gain - one.gain);
+    // Every second start is for trials that have no run. The others go to plain trials, which find most bugs, and later where they gain most.
+    const starts = this.#batches.length;
+    const isNext = ({ trials: [first], runs }: Group<Trial>): boolean =>
+      starts % 2 === 1 ? runs === 0 : starts < 2 * EARLY_RUNS && isPlain(first);
+    const group = groups.find(isNext) ?? groups[0];
+    if (!group) return undefined;
+    const [first, ...rest] = group.trials;
+    const followers = this.#trials.filter((trial) => this.#waiting.has(trial) && canFollow(first, trial));
+    const { timeOf } = this.#options;
+    const batch = new Batch([first, ...[...rest, ...followers].slice(0, MOST_STEPS)], {
+      waiting: this.#waiting,
+      timeOf,
+      longest: LONGEST_BATCH,
+      onClose: () => this.#onClose(),
+    });
+    this.#batches.push(batch);
+    return batch;
+  }
+
+  /** `failed`: the trial in which the run ended without an answer. */
+  giveBack(unreached: readonly Trial[], failed: Trial | undefined): void {
+    for (const trial of unreached) this.#waiting.add(trial);
+    if (!failed) return;
+    const failures = (this.#failures.get(failed) ?? 0) + 1;
+    this.#failures.set(failed, failures);
+    if (failures >= TRIES) return;
+    this.#waiting.add(failed);
+    // It may end its next run too, so it goes last. A series keeps its order.
+    if (failed.series === undefined) this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
+  }
+
+  /** Takes trials back, to deal each of them alone. */
+  separate(trials: readonly Trial[]): void {
+    const alone = trials.map((trial) => ({ ...trial, isAlone: true }));
+    this.drop((trial) => trials.includes(trial));
+    this.#trials = [...this.#trials, ...alone];
+    this.giveBack(alone, undefined);
+  }
+
+  drop(isNeedless: (trial: Trial) => boolean): void {
+    for (const trial of this.#waiting) if (isNeedless(trial)) this.#waiting.delete(trial);
+  }
+
+  timeLeft(runsAtOnce: number): Millis {
+    return this.#timeOf([...this.#waiting]) / Math.max(1, runsAtOnce) + this.#options.startTime;
+  }
+
+  /** A start delays everything else, so it must gain more than that. */
+  #groupsInNeed(): Group<Trial>[] {
+    const { startTime, warmUp = 0, processors = availableParallelism() } = this.#options;
+    const groups: [Trial, ...Trial[]][] = [];
+    for (const trial of this.#trials.filter((one) => this.#waiting.has(one))) {
+      const group = groups.find(([first]) => canShare(first, trial));
+      if (group) group.push(trial);
+      else groups.push([trial]);
+    }
+    const batchesOn = ([first]: (typeof groups)[number]) => this.#batches.filter((batch) => batch.canTake(first));
+    return groups
+      .map((trials) => {
+        const batches = batchesOn(trials);
+        if (batches.length === 0) return { trials, runs: 0, gain: this.#timeOf(trials) };
+        // A series that has no run yet will bring one, and its own work.
+        const leaders = groups.filter(([first]) => canFollow(first, trials[0]));
+        const runs = batches.length + leaders.filter((leader) => batchesOn(leader).length === 0).length;
+        const work = this.#timeOf([...trials, ...leaders.flat(), ...batches.flatMap(({ taken }) => taken.slice(-1))]);
+        return { trials, runs, gain: work / runs - (work + startTime + warmUp) / (runs + 1) };
+      })
+      .filter(({ runs, gain }) => runs === 0 || gain > (startTime * STARTING_PROCESSORS) / processors);
+  }
+
+  #timeOf(trials: readonly Trial[]): Millis {
+    return trials.reduce((sum, trial) => sum + this.#options.timeOf(trial), 0);
+  }
+}

@@ -1,0 +1,113 @@
+/** Chooses between Docker and local processes, and opens the runtime. */
+import { randomBytes } from 'node:crypto';
+import { InfrastructureError, messageOf, type RedlockChaosError } from '../model/errors.ts';
+import { readComposeFile } from '../servers/runtime/compose/file.ts';
+import { interpolate, userValue } from '../servers/runtime/compose/interpolate.ts';
+import { findEndpoint } from '../servers/runtime/docker/endpoint.ts';
+import { connectEngine } from '../servers/runtime/docker/engine.ts';
+import { openPorts } from '../servers/runtime/docker/engine-kind.ts';
+import { chooseImage } from '../servers/runtime/docker/images.ts';
+import { portAccessTo } from '../servers/runtime/docker/port-access.ts';
+import { DockerRuntime } from '../servers/runtime/docker/runtime.ts';
+import { LocalRuntime } from '../servers/runtime/local/runtime.ts';
+import { composePath } from '../servers/runtime/package-root.ts';
+import { checkLocalMode } from '../servers/runtime/programs.ts';
+import type { Runtime } from '../servers/runtime/runtime.ts';
+
+export const INFRA_CHOICES = ['auto', 'docker', 'local'] as const;
+export type InfraChoice = (typeof INFRA_CHOICES)[number];
+
+/** The name of all containers, networks, processes and folders of a run. */
+export const newProject = (): string => `redlock-chaos-${randomBytes(3).toString('hex')}`;
+
+type Docker = Awaited<ReturnType<typeof connectEngine>>;
+
+export interface ModeContext {
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal;
+  readonly publishAddress?: string | undefined;
+  /** The user's own topology file. Local processes are no substitute for its images. */
+  readonly composeFile?: string | undefined;
+}
+
+/** Every run needs the images of these. */
+const BASIC_ROLES = ['toxiproxy', 'ledger'];
+
+/** Why the engine has not got the basic images. A command asks once, since a pull may take half a minute to fail. */
+let pullFailure: Promise<string | undefined> | undefined;
+
+const pullBasicImages = async (docker: Docker, { say, signal }: ModeContext): Promise<string | undefined> => {
+  const services = Object.values(readComposeFile(composePath()).services);
+  const images = [...new Set(services.flatMap(({ image, labels }) => (BASIC_ROLES.includes(labels['redlock-chaos.role']) ? image : [])))];
+  // An image that the user has named is part of the test.
+  if (images.some((image) => interpolate(image, userValue) !== interpolate(image, () => undefined))) return undefined;
+  try {
+    for (const image of images) await chooseImage(docker, image, say, signal);
+    return undefined;
+  } catch (cause) {
+    signal.throwIfAborted();
+    return messageOf(cause);
+  }
+};
+
+/** A machine without Docker is an ordinary case. An engine that the user has named, or that refuses us, is worth its error. */
+const isWithoutDocker = (error: unknown): boolean =>
+  ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'ENOENT' &&
+  !process.env['DOCKER_HOST'] &&
+  findEndpoint().kind === 'socket';
+
+/**
+ * `auto` prefers Docker. It falls back to local processes, and says why, if no engine answers or the engine cannot pull.
+ * @throws UsageError or InfrastructureError if the mode is not available
+ */
+export const chooseMode = async (choice: InfraChoice, context: ModeContext): Promise<Runtime['mode']> => {
+  const { say, publishAddress, composeFile } = context;
+  const local = async (reason?: string): Promise<'local'> => {
+    await checkLocalMode();
+    if (reason !== undefined) say(`Servers run as local processes (--infra local): ${reason}.`);
+    return 'local';
+  };
+  if (choice === 'local') return local();
+  let docker: Docker;
+  try {
+    docker = await connectEngine();
+  } catch (cause) {
+    if (choice === 'docker') throw cause;
+    return local(isWithoutDocker(cause) ? 'Docker is not running, and is not needed' : messageOf(cause));
+  }
+  // An engine whose ports cannot be reached is refused before anything is pulled.
+  portAccessTo(findEndpoint(), publishAddress);
+  if (choice === 'auto' && composeFile === undefined) {
+    pullFailure ??= pullBasicImages(docker, context);
+    const reason = await pullFailure;
+    if (reason !== undefined)
+      return local(reason).catch((cause: unknown) => {
+        throw new InfrastructureError(`${reason}. And --infra local does not work here: ${(cause as RedlockChaosError).sentence}`, {
+          cause,
+        });
+      });
+  }
+  const warning = publishAddress === undefined ? await openPorts(docker) : undefined;
+  if (warning !== undefined) say(warning);
+  return 'docker';
+};
+
+export interface OpenOptions {
+  readonly project: string;
+  /** The servers may outlive this process. */
+  readonly outlivesUs: boolean;
+  /** The compose file. */
+  readonly file: string;
+  readonly say: (line: string) => void;
+  /** The address on which containers publish their ports. Default: loopback. */
+  readonly publishAddress?: string | undefined;
+}
+
+export const openRuntime = async (
+  mode: Runtime['mode'],
+  { project, outlivesUs, file, say, publishAddress }: OpenOptions,
+): Promise<Runtime> => {
+  if (mode === 'local') return LocalRuntime.open(project, { kept: outlivesUs });
+  const reach = portAccessTo(findEndpoint(), publishAddress);
+  return new DockerRuntime({ docker: await connectEngine(), reach, project, kept: outlivesUs, file, say });
+};

@@ -1,0 +1,82 @@
+/** The wall clocks of a run's contenders. Each has a file with its offset, which its program reads through the preload library. */
+import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { until } from '../model/deadline.ts';
+import { UsageError } from '../model/errors.ts';
+import type { Millis } from '../model/time.ts';
+import { membersOf } from '../servers/runtime/group-members.ts';
+import { controlsEnvironment, createControls, ownPreload, setProcessControl } from '../servers/runtime/preload.ts';
+import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
+import type { Assignment } from './contender/protocol.ts';
+
+/** A process that has just started loads the library within this time. */
+const LOADING: Millis = 1_000;
+
+/** Go's linker puts this note into the first pages of a program. */
+const isGo = (pid: number): boolean => {
+  const [file, head] = [openSync(`/proc/${pid}/exe`, 'r'), Buffer.alloc(8_192)];
+  using _ = { [Symbol.dispose]: () => closeSync(file) };
+  readSync(file, head);
+  return head.includes('\x04\0\0\0Go\0\0');
+};
+
+/** Go asks the kernel's library for the time, and the preload library leaves that writable when it has redirected it. */
+const followsClock = (pid: number, file: string): boolean => {
+  try {
+    const maps = readFileSync(`/proc/${pid}/maps`, 'latin1');
+    return maps === '' || (maps.includes(basename(file)) && (/rwxp .*\[vdso\]/.test(maps) || !isGo(pid)));
+  } catch {
+    return !existsSync(`/proc/${pid}`);
+  }
+};
+
+export class ContenderClocks implements Disposable {
+  readonly #folder: string;
+  #hasPrograms = false;
+
+  constructor(project: string) {
+    this.#folder = makeTempFolder(project);
+  }
+
+  /** A restarted contender gets the same file, and so keeps its stepped clock. */
+  fileOf(name: string): string {
+    const file = join(this.#folder, `${name}.knobs`);
+    createControls(file);
+    return file;
+  }
+
+  /** Lets the contender's program, if it has one, start with the library. */
+  assign(assignment: Assignment): Assignment {
+    const { customLock, name } = assignment;
+    this.#hasPrograms = customLock?.source.kind === 'program';
+    if (!customLock || !this.#hasPrograms || process.platform !== 'linux') return assignment;
+    // The path of this package may have blanks, which LD_PRELOAD cannot have.
+    const library = join(this.#folder, 'preload.so');
+    if (!existsSync(library)) symlinkSync(ownPreload(), library);
+    const libraries = [library, customLock.environment['LD_PRELOAD'] ?? []].flat().join(':');
+    const environment = { ...customLock.environment, ...controlsEnvironment(libraries, this.fileOf(name)) };
+    return { ...assignment, customLock: { ...customLock, environment } };
+  }
+
+  /** `group`: of the contender's processes. @throws UsageError if its program would keep the machine's clock */
+  async checkProgram(name: string, group: number): Promise<void> {
+    if (!this.#hasPrograms) return;
+    if (process.platform !== 'linux') throw new UsageError('a program can get another clock only on Linux');
+    const allFollow = async () =>
+      [...membersOf([group]).keys()].every((pid) => pid === group || followsClock(pid, this.fileOf(name))) || undefined;
+    await until(LOADING, `the clock of ${name}`, allFollow).catch((cause: unknown) => {
+      throw new UsageError('this program cannot get another clock', {
+        hint: 'It must be linked dynamically, and keep LD_PRELOAD. Go needs CGO_ENABLED=1 and x86-64.',
+        cause,
+      });
+    });
+  }
+
+  set(name: string, by: Millis): void {
+    setProcessControl(this.fileOf(name), 'clock', by);
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

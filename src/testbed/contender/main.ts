@@ -1,0 +1,82 @@
+/**
+ * The process of a contender whose lock runs inside it: a built-in lock, or a module. The conductor starts it. It ends on request, or when the
+ * conductor is gone. If nothing is left of a run in it, it stays for another one.
+ */
+
+import { messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { clockFrom } from '../../model/time.ts';
+import { endFamily, markOwnProcess } from '../../servers/runtime/process-family.ts';
+import { EndedError } from '../drivers/driver.ts';
+import { tellConductor } from './channel.ts';
+import type { Assignment, FromContender, ToContender } from './protocol.ts';
+import { isClean, writeOutputTo } from './reuse.ts';
+import { Run } from './run.ts';
+import { reportEnd, reportFailure, runContender } from './run-contender.ts';
+
+const tell = tellConductor<FromContender>;
+const newRun = (): Run => new Run({ tell, wall: clockFrom('0').wall });
+
+let run = newRun();
+
+const describe = async (file: string): Promise<void> => {
+  try {
+    const { on } = await (await import('../drivers/module-driver.ts')).loadModule(file);
+    await tell({ type: 'described', ...(on && { on }) });
+  } catch (error) {
+    await tell({ type: 'failed', message: error instanceof RedlockChaosError ? error.sentence : messageOf(error), count: 0 });
+  }
+  process.exit();
+};
+
+/** Ends this process with all that its module has started. */
+const killGroup = (): void => {
+  endFamily({ group: process.pid });
+  process.kill(-process.pid, 'SIGKILL');
+};
+
+const fail = (error: unknown): void => {
+  process.exitCode = 1;
+  void reportFailure(error, run).then(() => process.exit());
+};
+
+/** An uncaught error of a module's library would end the user's process too. Only a module has `traits`. */
+const thrown = (error: unknown): void => {
+  if (run.traits) void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false), run).then(killGroup);
+  else fail(error);
+};
+
+/** Runs one incarnation. Then this process waits for another assignment, or ends. */
+const serve = async (assignment: Assignment): Promise<void> => {
+  if (assignment.customLock) markOwnProcess();
+  await runContender(assignment, run);
+  run.closeHistory();
+  if (assignment.mayStay && (await isClean())) return tell({ type: 'idle' });
+  process.exitCode = 0;
+  process.disconnect();
+};
+
+process.on('uncaughtException', thrown);
+process.on('unhandledRejection', thrown);
+process.on('disconnect', () => {
+  // The conductor is gone: end this process and all its child processes.
+  if (process.exitCode === undefined) killGroup();
+  process.exit();
+});
+process.on('message', (message: ToContender) => {
+  switch (message.type) {
+    case 'assignment':
+      return void serve(message).catch((error: unknown) =>
+        error instanceof EndedError ? reportEnd(error, run).then(killGroup) : fail(error),
+      );
+    case 'log':
+      // The first message of another run. A `stop` for the last one may still have come after `idle`.
+      run = newRun();
+      return writeOutputTo(message.file);
+    case 'load':
+      return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
+    case 'describe':
+      return void describe(message.file);
+    default:
+      return run.receive(message);
+  }
+});

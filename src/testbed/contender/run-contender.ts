@@ -1,0 +1,182 @@
+/** Runs one incarnation of a contender: connects to its lock or starts its program, works, and reports the end. */
+
+import type { CustomLockAssignment } from '../../model/custom-lock.ts';
+import { pause } from '../../model/deadline.ts';
+import { messageOf } from '../../model/errors.ts';
+import type { Lock } from '../../model/lock.ts';
+import { steeringOf } from '../../model/lock-profile.ts';
+import { randomFrom } from '../../model/random.ts';
+import { askersOf } from '../../model/scenario.ts';
+import { type Clock, clockFrom, LONGEST_TIMER, type Millis } from '../../model/time.ts';
+import { Ledger } from '../../servers/ledger.ts';
+import { hasProcessorTime, ownWaitForCpu } from '../../servers/runtime/processor-time.ts';
+import type { EndedError } from '../drivers/driver.ts';
+import { Asker } from './asker.ts';
+import { behaviourOf } from './behaviour.ts';
+import { Loop } from './loop.ts';
+import { withOwnName } from './other-name.ts';
+import { LOOK_EVERY, ProgramStops, type Stop } from './program-stops.ts';
+import type { Assignment } from './protocol.ts';
+import type { Ticks } from './recorder.ts';
+import type { Run } from './run.ts';
+import { runService } from './run-service.ts';
+
+const CONNECT_AGAIN: Millis = 50;
+/** A program that keeps ending while its server is down is started more slowly after that. The longer its lease, the longer such a fault lasts. */
+const QUICK_STARTS = 10;
+const STARTS_EACH_LEASE = 20;
+
+/** Resolves when it has written its last line, and closed its connections. @throws EndedError if its program ends by itself */
+export const runContender = async (given: Assignment, run: Run): Promise<void> => {
+  const assignment = withOwnName(given);
+  const { name, workload, customLock } = assignment;
+  const clock = { ...clockFrom(assignment.origin), wall: run.wall };
+  const askerNamed = (asker: string): Asker => new Asker(asker, assignment, clock, run);
+  const first = askerNamed(name);
+  run.askers = [first, ...askersOf(workload, name).slice(1).map(askerNamed)];
+  using stops = watchPauses(assignment, run, clock);
+  const ready = (): void => {
+    run.record({ type: 'started', pid: process.pid });
+    void run.tell({ type: 'ready' });
+  };
+  const done = (): Promise<void> => {
+    stops?.[Symbol.dispose]();
+    return run.tell({ type: 'done', count: run.end({ type: 'stopped', pid: process.pid }) });
+  };
+  const { host } = run;
+  if (host && customLock?.source.kind === 'program' && customLock.source.service) {
+    await runService(assignment, customLock, {
+      host,
+      gates: first.gates,
+      running: run.suspension.over,
+      ready,
+      rerun: (code) => run.record({ type: 'rerun', ...(code !== undefined && { code }) }),
+      submitted: (job) => run.record({ type: 'submit', job }),
+      onDiscovery: () => run.record({ type: 'discovery' }),
+      started: run.started,
+      stop: run.stop.signal,
+    });
+    return done();
+  }
+  if (customLock && steeringOf(customLock.traits) !== 'orders') {
+    run.watchPauses(); // its work does not wait for `go`
+    ready();
+    await first.gates.pass('acquire');
+    await runOwnWork(assignment, customLock, run);
+    return done();
+  }
+  await using ledger = new Ledger(assignment.ledger);
+  run.death.signal.addEventListener('abort', () => void ledger[Symbol.asyncDispose]());
+  await ledger.connected();
+  const { late } = behaviourOf(workload, name);
+  if (late) {
+    ready();
+    await first.gates.pass('acquire');
+  }
+  if (customLock && assignment.incarnation > QUICK_STARTS) await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
+  const connect = (): Promise<Lock> => connectLock(assignment, run, clock);
+  // At the start of a run all servers are reachable. Later, faults may prevent a connection.
+  await using lock = late || assignment.incarnation > 1 ? await connectWithRetries(connect, first, run) : await connect();
+  if (lock) {
+    for (const [index, asker] of run.askers.entries()) asker.lock = index === 0 ? lock : lock.siblings?.[index - 1];
+    if (!late) ready();
+    await run.started;
+    await Promise.all(run.askers.map((asker) => loopOf(asker, assignment, run, { clock, ledger }).run()));
+  }
+  await done();
+};
+
+/** Watching takes CPU time, and pauses before the workload do not matter. So it begins with `run.watchPauses`. */
+const watchPauses = ({ customLock }: Assignment, run: Run, clock: Clock): ProgramStops | undefined => {
+  const { host, suspension } = run;
+  const { every } = suspension;
+  const record = (stop: Stop): void => run.record({ type: 'gap', ...stop, program: true });
+  const leader = (): number | undefined => host?.family.program?.leader.pid;
+  const stops = host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
+  // Only a scenario that directs a program needs to know exactly when a stop began.
+  const isRare = stops && (customLock?.traits?.service || customLock?.mayBackOff);
+  // A supervisor's CPU time is that of all its contenders, and none of it is the lock's.
+  const ticks: Partial<Ticks> = { every, ...(host && { used: () => 0 }), ...(isRare && { interval: LOOK_EVERY, waited: ownWaitForCpu }) };
+  run.watchPauses = () => {
+    for (const { recorder } of run.askers) recorder.watchGaps(ticks);
+    stops?.start();
+  };
+  return stops;
+};
+
+/** Each kind of lock is loaded only when it is needed. */
+const connectLock = async (assignment: Assignment, { host }: Run, clock: Clock): Promise<Lock> => {
+  const { name, customLock, lock, lockOptions: options, servers, workload } = assignment;
+  if (customLock) return (await import('../drivers/connect.ts')).connectCustomLock({ ...assignment, host }, customLock, clock);
+  const { LOCKS } = await import('../../locks/built-in/catalogue.ts');
+  const definition = LOCKS.find((one) => one.name === lock);
+  if (!definition) throw new Error(`no such lock: ${lock}`);
+  const { ttl, contract, roles } = workload;
+  return definition.connect({ servers, ttl, clock, options, contract, shared: roles?.[name]?.shared === true });
+};
+
+/** Tries to connect until it succeeds; undefined if the contender must stop before. */
+const connectWithRetries = async (connect: () => Promise<Lock>, { recorder }: Asker, { stop }: Run): Promise<Lock | undefined> => {
+  let reported: string | undefined;
+  while (!stop.signal.aborted) {
+    try {
+      return await connect();
+    } catch (error) {
+      const message = messageOf(error);
+      if (message !== reported) recorder.record({ type: 'error', message });
+      reported = message;
+      await pause(CONNECT_AGAIN, stop.signal).catch(() => {});
+    }
+  }
+  return undefined;
+};
+
+const loopOf = (
+  { name, lock, gates, recorder }: Asker,
+  { incarnation, key, resource, workload, seed }: Assignment,
+  { recovery, stop, suspension }: Run,
+  { clock, ledger }: { readonly clock: Clock; readonly ledger: Ledger },
+): Loop => {
+  if (!lock) throw new Error(`this lock has no asker ${name}`);
+  return new Loop({
+    who: `${name}#${incarnation}`,
+    key,
+    resource,
+    ttl: workload.ttl,
+    clock,
+    lock,
+    ledger,
+    behaviour: behaviourOf(workload, name),
+    fenced: workload.fenced ?? false,
+    random: randomFrom(seed, name, incarnation),
+    gates,
+    recovery,
+    recorder,
+    running: suspension.over,
+    stop: stop.signal,
+  });
+};
+
+/** Runs a program that takes locks for its own work, until the contender must stop. */
+const runOwnWork = async (assignment: Assignment, customLock: CustomLockAssignment, { host, stop }: Run): Promise<void> => {
+  if (stop.signal.aborted) return;
+  await using work = await (await import('../drivers/connect.ts')).startWork({ ...assignment, host }, customLock);
+  await Promise.race([work.ended, pause(LONGEST_TIMER, stop.signal).catch(() => {})]);
+};
+
+/** Reports that the custom lock's program has ended. The conductor starts a new incarnation. */
+export const reportEnd = ({ message, wasAcquiring, lastLines }: EndedError, run: Run): Promise<void> => {
+  const count = run.end({ type: 'error', message });
+  run.finish(); // the loops of its other askers
+  return run.tell({ type: 'ended', message, wasAcquiring, lastLines, count });
+};
+
+/** Reports an error of the contender itself, also if the history cannot take it. */
+export const reportFailure = (error: unknown, run: Run): Promise<void> => {
+  const message = messageOf(error);
+  let count = 0;
+  try {
+    count = run.end({ type: 'error', message });
+  } catch {}
+  return run.tell({ type: 'failed', message, count });
+};

@@ -1,0 +1,139 @@
+/** One incarnation of a contender, as the conductor's messages reach it. */
+import type { Body } from '../../model/event.ts';
+import type { Lock } from '../../model/lock.ts';
+import { clockFrom, type Millis, nanos } from '../../model/time.ts';
+import type { ProgramHost } from '../drivers/connect.ts';
+import type { Asker } from './asker.ts';
+import type { FromContender, RunMessage } from './protocol.ts';
+import { Suspension } from './suspension.ts';
+
+export interface RunOptions {
+  /** Resolves when the message is written. */
+  readonly tell: (message: FromContender) => Promise<void>;
+  /** Its wall clock, as lock libraries see it. */
+  readonly wall: () => Millis;
+  /** Only under a supervisor. */
+  readonly host?: ProgramHost;
+  readonly suspension?: Suspension;
+}
+
+/** Blocks the event loop, as a garbage collection or a large JSON document would. */
+const keepBusy = (duration: Millis): void => {
+  const { now } = clockFrom('0');
+  for (const end = now() + nanos(duration); now() < end; );
+};
+
+export class Run {
+  readonly tell: RunOptions['tell'];
+  readonly wall: RunOptions['wall'];
+  readonly host: RunOptions['host'];
+  readonly suspension: Suspension;
+  readonly stop = new AbortController();
+  /** Aborts when a supervised contender is killed. It must leave no trace from then on. */
+  readonly death = new AbortController();
+  #start = (): void => {};
+  readonly started = new Promise<void>((resolve) => {
+    this.#start = resolve;
+  });
+  #recover = (): void => {};
+  readonly recovery = new Promise<void>((resolve) => {
+    this.#recover = resolve;
+  });
+  watchPauses = (): void => {};
+  /** The first has the contender's name. */
+  askers: readonly Asker[] = [];
+  #hasUnreportedLines = false;
+
+  constructor({ tell, wall, host, suspension = new Suspension() }: RunOptions) {
+    this.tell = tell;
+    this.wall = wall;
+    this.host = host;
+    this.suspension = suspension;
+  }
+
+  get traits(): Lock['traits'] {
+    return this.askers[0]?.lock?.traits;
+  }
+
+  receive(message: RunMessage): void {
+    switch (message.type) {
+      case 'go':
+        this.watchPauses();
+        this.#start();
+        break;
+      case 'recover':
+        this.#beginRecovery();
+        break;
+      case 'block':
+        keepBusy(message.for);
+        break;
+      case 'stop':
+        this.finish();
+        break;
+      default:
+        void this.#replyTo(message).then(this.tell);
+    }
+  }
+
+  async #replyTo(request: Extract<RunMessage, { readonly id: number }>): Promise<FromContender> {
+    const { id } = request;
+    switch (request.type) {
+      case 'gate':
+        if (request.closed) this.#asker(request.asker)?.gates.close(request.gate, request.atMost);
+        else this.#asker(request.asker)?.gates.open(request.gate);
+        return { type: 'gate-set', id };
+      case 'cancel':
+        return { type: 'cancelled', id, found: this.#asker(request.asker)?.cancel(request.operation) ?? false };
+      case 'wall':
+        return { type: 'wall', id, wall: this.wall() };
+      case 'traits':
+        return { type: 'traits', id, traits: this.traits ?? { word: '', asks: false, extends: false } };
+      case 'program':
+        return { type: 'program', id, pid: this.host?.family.program?.pid };
+      case 'look':
+        await Promise.all(this.askers.map(({ recorder }) => recorder.recordIfInside?.()));
+        return { type: 'looked', id };
+    }
+  }
+
+  /** Lines that are written together wake the conductor once. */
+  readonly reportLines = (): void => {
+    if (this.#hasUnreportedLines) return;
+    this.#hasUnreportedLines = true;
+    process.nextTick(() => {
+      this.#hasUnreportedLines = false;
+      void this.tell({ type: 'wrote' });
+    });
+  };
+
+  /** Writes a line about the whole contender, once for each asker. */
+  record(body: Body): void {
+    for (const { recorder } of this.askers) recorder.record(body);
+  }
+
+  /** Writes the last line of each asker. @returns the number of the first one's lines */
+  end(body: Body): number {
+    return this.askers.map(({ recorder }) => recorder.end(body))[0] ?? 0;
+  }
+
+  /** Lets its loops end. */
+  finish(): void {
+    this.#beginRecovery();
+    this.#start();
+    this.stop.abort();
+  }
+
+  /** It writes no more lines. */
+  closeHistory(): void {
+    for (const asker of this.askers) asker[Symbol.dispose]();
+  }
+
+  #asker(name: string): Asker | undefined {
+    return this.askers.find((asker) => asker.name === name);
+  }
+
+  #beginRecovery(): void {
+    for (const { gates } of this.askers) gates.openAll();
+    this.#recover();
+  }
+}

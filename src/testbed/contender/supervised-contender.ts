@@ -1,0 +1,81 @@
+/** A contender in a supervisor. A signal goes to its program, and the contender behaves as if it had got that signal too. */
+import { appendFileSync, readFileSync } from 'node:fs';
+import { clockFrom } from '../../model/time.ts';
+import { EndedError } from '../drivers/driver.ts';
+import { ProgramFamily } from '../drivers/program-family.ts';
+import { leadIn } from './clock-lead.ts';
+import type { Assignment, FromSupervised, Opening, Signal, ToSupervised } from './protocol.ts';
+import { Run } from './run.ts';
+import { reportEnd, reportFailure, runContender } from './run-contender.ts';
+import { Suspension } from './suspension.ts';
+
+const { wall } = clockFrom('0');
+
+export class SupervisedContender {
+  readonly #tell: (message: FromSupervised) => Promise<void>;
+  readonly #suspension = new Suspension();
+  readonly #family: ProgramFamily;
+  readonly #run: Run;
+
+  constructor({ log, mark, label, controls }: Opening, tell: (message: FromSupervised) => Promise<void>) {
+    const suspension = this.#suspension;
+    this.#tell = tell;
+    this.#family = new ProgramFamily({ mark, label, running: suspension.over, onStart: (group) => void tell({ type: 'group', group }) });
+    this.#run = new Run({
+      tell: async (message) => (this.#isDead ? undefined : tell(message)),
+      wall: controls === undefined ? wall : () => wall() + leadIn(readFileSync(controls)),
+      host: { family: this.#family, log: (text) => this.#isDead || appendFileSync(log, text) },
+      suspension,
+    });
+  }
+
+  get #isDead(): boolean {
+    return this.#run.death.signal.aborted;
+  }
+
+  receive(message: ToSupervised): void {
+    if (this.#isDead) return;
+    if (message.type === 'signal') this.#signal(message.signal);
+    else this.#suspension.defer(() => this.#isDead || (message.type === 'assignment' ? this.#serve(message) : this.#run.receive(message)));
+  }
+
+  /** For an error that the supervisor cannot trace to one contender. */
+  async fail(error: unknown): Promise<void> {
+    await reportFailure(error, this.#run);
+    await this.end(1, null);
+  }
+
+  /** Ends its programs, and lets its work run out unrecorded. */
+  async end(code: number | null, signal: NodeJS.Signals | null): Promise<void> {
+    if (this.#isDead) return;
+    this.#run.closeHistory();
+    this.#run.death.abort();
+    const closed = this.#family.close();
+    this.#run.finish();
+    this.#suspension.end();
+    await closed;
+    await this.#tell({ type: 'gone', code, signal });
+  }
+
+  #signal(signal: Signal): void {
+    if (signal === 'SIGKILL') void this.end(null, signal);
+    else if (signal === 'SIGSTOP') {
+      this.#suspension.begin();
+      void this.#tell({ type: 'stopped', strays: this.#family.stop() });
+    } else {
+      this.#family.resume();
+      this.#suspension.end();
+      void this.#tell({ type: 'continued' });
+    }
+  }
+
+  async #serve(assignment: Assignment): Promise<void> {
+    try {
+      await runContender(assignment, this.#run);
+    } catch (error) {
+      if (!(error instanceof EndedError)) return this.fail(error);
+      await reportEnd(error, this.#run);
+    }
+    await this.end(null, null);
+  }
+}

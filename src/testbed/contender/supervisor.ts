@@ -1,0 +1,44 @@
+/**
+ * The process that runs all contenders of one run whose lock is a program. It ends with its programs when the conductor is gone. If nothing is left
+ * of a run in it, it stays for another one.
+ */
+
+import { tellConductor } from './channel.ts';
+import type { FromSupervisor, ToSupervisor } from './protocol.ts';
+import { isClean, writeOutputTo } from './reuse.ts';
+import { SupervisedContender } from './supervised-contender.ts';
+
+const tell = tellConductor<FromSupervisor>;
+const contenders = new Map<number, SupervisedContender>();
+
+const fail = (error: unknown): void =>
+  void Promise.allSettled([...contenders.values()].map((contender) => contender.fail(error))).then(() => process.exit(1));
+
+const rest = async (): Promise<void> => {
+  contenders.clear();
+  if (await isClean()) await tell({ type: 'idle' });
+  else process.exit();
+};
+
+process.on('uncaughtException', fail);
+process.on('unhandledRejection', fail);
+process.on('disconnect', () => {
+  for (const contender of contenders.values()) void contender.end(null, 'SIGKILL');
+  process.exit();
+});
+process.on('message', (message: ToSupervisor) => {
+  switch (message.type) {
+    case 'log':
+      return writeOutputTo(message.file);
+    case 'load':
+      return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
+    case 'open': {
+      const { contender } = message;
+      return void contenders.set(contender, new SupervisedContender(message, (said) => tell({ type: 'from', contender, said })));
+    }
+    case 'to':
+      return contenders.get(message.contender)?.receive(message.said);
+    case 'rest':
+      return void rest();
+  }
+});

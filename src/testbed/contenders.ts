@@ -1,0 +1,361 @@
+/** The contenders of a run: starts, gates and stops them, and records their deaths. */
+
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { HistoryWriter } from '../history/writer.ts';
+import type { ClientTraffic } from '../model/client-traffic.ts';
+import type { ReportedTraits, Source } from '../model/custom-lock.ts';
+import { within } from '../model/deadline.ts';
+import { CrashError, InfrastructureError } from '../model/errors.ts';
+import type { Cancellable, GateName } from '../model/event.ts';
+import { incarnationName, processOf } from '../model/life.ts';
+import { askersOf } from '../model/scenario.ts';
+import { SERVICE_START_LIMIT } from '../model/service.ts';
+import { type Clock, type Millis, millis, type Nanos, nanos } from '../model/time.ts';
+import { connectionsOfGroups } from '../servers/runtime/connections.ts';
+import { processTable } from '../servers/runtime/process-table.ts';
+import type { Assignment } from './contender/protocol.ts';
+import { Contender } from './contender.ts';
+import { ContenderClocks } from './contender-clocks.ts';
+import type { ContenderControl, GateState } from './contender-control.ts';
+import type { ContenderHost, HostListener } from './contender-host.ts';
+import { OwnProcess } from './own-process.ts';
+import { Supervisor } from './supervisor.ts';
+import { TestbedPool } from './testbed-pool.ts';
+import { checkDeath } from './unreached-copy.ts';
+
+/** Generous, for busy machines. */
+const READY_LIMIT: Millis = 60_000;
+/** A program that takes longer to start may be waiting rather than working. */
+const LONGEST_TURN: Millis = 750;
+/** A stopped or blocked contender does not answer. */
+const LOOK_LIMIT: Millis = 100;
+const GATE_LIMIT: Millis = 30_000;
+/** A program that keeps ending will never hold the lock. */
+const MOST_STARTS = 60;
+/** A contender that restarts during another fault connects when its servers are back. */
+const RESTART_LIMIT: Millis = 5_000;
+
+type AssignmentOf = (name: string, incarnation: number) => Assignment;
+
+export interface ContendersOptions {
+  /** The run's name. */
+  readonly project: string;
+  /** The conductor's writer, for deaths. */
+  readonly writer: HistoryWriter;
+  readonly clock: Clock;
+  /** Folder of their logs. */
+  readonly logs: string;
+  /** A fault steps a contender's wall clock. */
+  readonly clockSteps: boolean;
+  /** Environment variables beside `PATH`. No secrets. */
+  readonly environment: NodeJS.ProcessEnv;
+  /** Called after each line that a contender has written. */
+  readonly onWrite: () => void;
+  /** Whether the program of a custom lock may end now, to be restarted as by a supervisor. `wasAcquiring`: it was waiting for the lock. */
+  readonly mayEnd?: (wasAcquiring: boolean) => boolean;
+  /** Absent for a built-in lock. */
+  readonly customLock?: Source['kind'] | undefined;
+  /** Has processes of earlier runs. */
+  readonly pool?: TestbedPool | undefined;
+}
+
+export class Contenders implements ContenderControl, AsyncDisposable {
+  readonly #options: ContendersOptions;
+  readonly #members: Contender[] = [];
+  readonly #clocks: ContenderClocks | undefined;
+  readonly #pool: TestbedPool;
+  #supervisor: Supervisor | undefined;
+  #assignmentOf: AssignmentOf | undefined;
+  /** Known once the contenders have their assignments. */
+  #workload: Pick<Assignment['workload'], 'roles'> = {};
+  readonly #blockedUntil = new Map<string, Nanos>();
+  /** The state of each acquire gate. A contender that restarts finds it unchanged. */
+  readonly #isAcquireGateClosed = new Map<string, boolean>();
+  /** Closed exit gates, and how long each keeps a holder at most. */
+  readonly #closedExitGates = new Map<string, Millis | undefined>();
+  /** Contenders that a fault has stopped. */
+  readonly #stopped = new Set<string>();
+  #recovering = false;
+  #finishing = false;
+  /** The test bed sets it once its listeners are open. */
+  trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
+
+  constructor(options: ContendersOptions) {
+    this.#options = options;
+    this.#pool = options.pool ?? new TestbedPool(1);
+    if (options.clockSteps) this.#clocks = new ContenderClocks(options.project);
+  }
+
+  /** It connects when it gets its assignment. */
+  launch(name: string): void {
+    this.#start(name, 1);
+  }
+
+  #start(name: string, incarnation: number): Contender {
+    const { writer, clock, onWrite: wrote } = this.#options;
+    const member = new Contender({
+      name,
+      incarnation,
+      openHost: (listener) => this.#openHost(name, listener),
+      onWrite: wrote,
+      onProgramEnd: (wasAcquiring) => this.#acceptProgramEnd(name, incarnation, wasAcquiring),
+      onDeath: (code, signal) => {
+        for (const contender of this.#askersOf(name))
+          writer.append({ type: 'death', contender, of: incarnation, code, signal }, clock.now());
+        wrote();
+      },
+    });
+    this.#members.push(member);
+    return member;
+  }
+
+  /** Signals must reach a lock that runs inside its contender, so each of those has a process. */
+  #openHost(name: string, listener: HostListener): ContenderHost {
+    const { project, logs, environment, customLock } = this.#options;
+    const start = { project, log: join(logs, `${name}.log`), environment, controls: this.#clocks?.fileOf(name) };
+    if (customLock !== 'program') return new OwnProcess(start, this.#pool.contenders, listener);
+    appendFileSync(start.log, ''); // it may be read before the program prints
+    if (!this.#supervisor?.isAlive) this.#supervisor = new Supervisor(start, this.#pool.supervisors);
+    return this.#supervisor.open(start, listener);
+  }
+
+  /** Replaces a contender whose program has ended, unless the run is finishing. @returns false if that end is a failure of the run */
+  #acceptProgramEnd(name: string, incarnation: number, wasAcquiring: boolean): boolean {
+    if (this.#finishing) return true;
+    if (incarnation >= MOST_STARTS || !this.#options.mayEnd?.(wasAcquiring)) return false;
+    this.restart(name).catch(() => {}); // its error is recorded in the history
+    // Its program had ended just before the stop, and the fault still lasts.
+    if (this.#stopped.has(name)) this.stop(name);
+    return true;
+  }
+
+  /** Sends the assignments, and resolves when all contenders have connected. @throws InfrastructureError naming a contender that has not */
+  async assign(assignmentOf: AssignmentOf, signal: AbortSignal): Promise<void> {
+    this.#assignmentOf = assignmentOf;
+    await Promise.all(this.#members.map((member) => this.#connect(member, assignmentOf(member.name, member.incarnation), signal)));
+  }
+
+  async #connect(member: Contender, assignment: Assignment, signal: AbortSignal): Promise<void> {
+    const what = `contender ${member.name} connecting`;
+    this.#workload = assignment.workload;
+    {
+      using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
+      signal.throwIfAborted();
+      member.tell(this.#clocks?.assign(assignment) ?? assignment);
+      await within(LONGEST_TURN, what, member.ready, signal).catch(() => {});
+    }
+    const { source } = assignment.customLock ?? {};
+    await within(READY_LIMIT + (source?.kind === 'program' && source.service ? SERVICE_START_LIMIT : 0), what, member.ready, signal);
+  }
+
+  /** Lets the contenders begin their first attempts. */
+  go(): void {
+    for (const member of this.#members) member.tell({ type: 'go' });
+  }
+
+  recover(): void {
+    this.#recovering = true;
+    for (const member of this.#members) member.tell({ type: 'recover' });
+  }
+
+  get alive(): readonly string[] {
+    return this.#members.filter(({ alive }) => alive).map(({ name }) => name);
+  }
+
+  get askers(): readonly string[] {
+    return this.alive.flatMap((name) => this.#askersOf(name));
+  }
+
+  #askersOf(contender: string): readonly string[] {
+    return askersOf(this.#workload, contender);
+  }
+
+  /** Errors that contenders reported. */
+  get failures(): readonly string[] {
+    return this.#members.flatMap(({ name, failure }) => (failure === undefined ? [] : [`${name}: ${failure}`]));
+  }
+
+  /** The last output of the program behind the first of the `failures`. */
+  get lastLines(): readonly string[] {
+    return this.#members.find(({ failure }) => failure !== undefined)?.lastLines ?? [];
+  }
+
+  async gate(name: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void> {
+    const closed = state === 'closed';
+    if (gate === 'acquire') this.#isAcquireGateClosed.set(name, closed);
+    else if (closed) this.#closedExitGates.set(name, atMost);
+    else this.#closedExitGates.delete(name);
+    const member = this.#living(name);
+    if (!member) return;
+    const set = member.ask((id) => ({ type: 'gate', id, asker: name, gate, closed, ...(atMost !== undefined && { atMost }) }));
+    // A stopped contender reads the message when it continues, before anything else; a blocked one when its event loop is free.
+    if (member.host.isStopped) return;
+    const blocked = Math.max(0, millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()));
+    await within(blocked + GATE_LIMIT, `contender ${name} closing or opening its ${gate} gate`, set).catch((error: unknown) => {
+      if (!member.host.isStopped) throw error;
+    });
+  }
+
+  async cancel(asker: string, operation?: Cancellable): Promise<boolean> {
+    const answer = this.#living(asker)?.ask((id) => ({ type: 'cancel', id, asker, ...(operation && { operation }) }));
+    const reply = answer && (await within(GATE_LIMIT, `${asker} cancelling`, answer));
+    return reply?.type === 'cancelled' && reply.found;
+  }
+
+  /** By its name, or that of one of its askers. */
+  #living(name: string): Contender | undefined {
+    return this.#members.find((member) => member.name === processOf(name) && member.alive);
+  }
+
+  states(name: string): readonly string[] {
+    return this.#living(name)?.host.states() ?? [];
+  }
+
+  /** On a busy machine, a program that works gets little CPU time, and waits for more. */
+  isRunnable(name: string): boolean {
+    const { group, pid } = this.#living(name)?.host ?? {};
+    return [...new Set([group, pid])].some((leader) => leader !== undefined && processTable.isRunnable(leader));
+  }
+
+  /** CPU time of its program's processes. */
+  cpu(name: string): Millis {
+    const group = this.#living(name)?.host.group;
+    return group === undefined ? 0 : processTable.cpuOfMembers(group);
+  }
+
+  /** By contender: the remote addresses of its programs' connections, as `host:port`. Undefined if this machine does not tell. */
+  async connections(): Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined> {
+    // A built-in lock starts no program.
+    if (!this.#options.customLock) return new Map();
+    const living = this.#members.flatMap(({ name, alive, host: { group } }) =>
+      alive && group !== undefined ? [[name, group] as const] : [],
+    );
+    const connected = await connectionsOfGroups(living.map(([, group]) => group));
+    return connected && new Map(living.map(([name, group]) => [name, connected.get(group) ?? new Set()]));
+  }
+
+  stop(name: string): void {
+    this.#stopped.add(name);
+    this.#living(name)?.host.signal('SIGSTOP');
+  }
+
+  resume(name: string): void {
+    this.#stopped.delete(name);
+    this.#living(name)?.host.signal('SIGCONT');
+  }
+
+  async kill(name: string, reason: string): Promise<void> {
+    const member = this.#living(name);
+    if (!member) return;
+    this.#stopped.delete(name);
+    // After the kill, nobody could say any more whether its program was in the critical section.
+    const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
+    if (this.#options.customLock) await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
+    // Its program may have ended meanwhile, and been started again.
+    await this.#kill(this.#living(name) ?? member, reason);
+    const { trafficOf } = this;
+    // Once it has been started again, the connections may be those of its next incarnation.
+    if (trafficOf) await checkDeath(name, async () => (await trafficOf(member.name)).openConnections > 0 && !this.#living(name));
+  }
+
+  async restart(name: string): Promise<void> {
+    const before = this.#members.filter((member) => member.name === name).length;
+    const member = this.#start(name, before + 1);
+    const assignment = this.#assignmentOf?.(name, before + 1);
+    const askers = this.#askersOf(name);
+    if (assignment) {
+      // A fault that is healed after the last attempts restarts its victim, which must not begin again.
+      const waiting = askers.filter(
+        (asker) => this.#finishing || (this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker)),
+      );
+      member.tell({ ...assignment, waiting });
+    }
+    for (const asker of askers.filter((one) => this.#closedExitGates.has(one))) {
+      const atMost = this.#closedExitGates.get(asker);
+      member
+        .ask((id) => ({ type: 'gate', id, asker, gate: 'exit', closed: true, ...(atMost !== undefined && { atMost }) }))
+        .catch(() => {});
+    }
+    member.tell({ type: 'go' });
+    if (this.#recovering && !this.#finishing) member.tell({ type: 'recover' });
+    await within(RESTART_LIMIT, name, member.ready).catch(() => {});
+  }
+
+  block(name: string, duration: Millis): void {
+    this.#blockedUntil.set(name, this.#options.clock.now() + nanos(duration));
+    this.#living(name)?.tell({ type: 'block', for: duration });
+  }
+
+  async wall(name: string): Promise<Millis> {
+    const answer = this.#living(name)?.ask((id) => ({ type: 'wall', id }));
+    const reply = answer && (await within(GATE_LIMIT, `the wall clock of ${name}`, answer));
+    if (reply?.type !== 'wall') throw new InfrastructureError(`${name} has died, and its wall clock cannot be asked for`);
+    return reply.wall;
+  }
+
+  async programOf(name: string): Promise<number | undefined> {
+    const answer = this.#living(name)?.ask((id) => ({ type: 'program', id }));
+    const reply = answer && (await within(GATE_LIMIT, `the program of ${name}`, answer));
+    return reply?.type === 'program' ? reply.pid : undefined;
+  }
+
+  /** What the driver reports about the custom lock. */
+  async traits(name: string): Promise<ReportedTraits> {
+    const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
+    const reply = answer && (await within(GATE_LIMIT, `the traits of ${name}`, answer));
+    const failure = this.#members.find((member) => member.name === name)?.failure;
+    if (reply?.type !== 'traits') throw new CrashError(failure === undefined ? `${name} has ended` : `${name}: ${failure}`, this.lastLines);
+    return reply.traits;
+  }
+
+  setClock(name: string, by: Millis): void {
+    this.#clocks?.set(name, by);
+  }
+
+  async checkClock(name: string): Promise<void> {
+    const group = this.#living(name)?.host.group;
+    if (group !== undefined) await this.#clocks?.checkProgram(name, group);
+  }
+
+  /** Stops new attempts. Resolves when all contenders have finished, or after `limit`; pending attempts go on. */
+  async stopAttempts(limit: Millis): Promise<void> {
+    await this.#end(limit, async () => {});
+  }
+
+  /** Lets all contenders finish, and kills those that take longer than `limit`. */
+  async finish(limit: Millis): Promise<void> {
+    await this.#end(limit, (member) => this.#kill(member, `did not end within ${limit} ms`));
+  }
+
+  async #end(limit: Millis, late: (member: Contender) => Promise<void>): Promise<void> {
+    this.#finishing = true;
+    for (const member of this.#members) member.tell({ type: 'stop' });
+    await Promise.all(this.#members.map((member) => within(limit, member.name, member.ended).catch(() => late(member))));
+  }
+
+  /** The `kill` line is written before the signal is sent: until then the contender was certainly alive. */
+  async #kill(member: Contender, reason: string): Promise<void> {
+    if (!member.alive) return;
+    const { writer, clock } = this.#options;
+    for (const contender of this.#askersOf(member.name))
+      writer.append({ type: 'kill', contender, of: member.incarnation, reason }, clock.now());
+    await member.kill();
+  }
+
+  /** The number of lines that each writer reported. Writers that died are missing. */
+  get counts(): ReadonlyMap<string, number> {
+    return new Map(
+      this.#members.flatMap(({ name, incarnation, count }) =>
+        count === undefined ? [] : [[incarnationName(name, incarnation), count] as const],
+      ),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#members.map((member) => member.kill()));
+    await this.#supervisor?.[Symbol.asyncDispose]();
+    if (!this.#options.pool) await this.#pool[Symbol.asyncDispose]();
+    this.#clocks?.[Symbol.dispose]();
+  }
+}

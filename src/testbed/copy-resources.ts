@@ -1,0 +1,104 @@
+/** The folders and free ports of a custom lock's copies. They last for one run, so a copy that restarts finds them again. */
+
+import { randomInt, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, rmSync } from 'node:fs';
+import { createServer, type Server } from 'node:net';
+import { join } from 'node:path';
+import type { CopyAssignment, CustomLock, Templates } from '../model/custom-lock.ts';
+import { DATA_NODE, DATABASES } from '../model/data.ts';
+import { InfrastructureError } from '../model/errors.ts';
+import { databaseVariables } from '../servers/data-server.ts';
+import { makeShortPath, removeShortPath } from '../servers/runtime/short-path.ts';
+import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
+import { isFreePort, placeholderNamesIn, scriptsOf, templatesOf, templateTextsOf } from './drivers/placeholders.ts';
+import { checkFreePorts } from './placeholder-checks.ts';
+
+/** Below the ports that the system hands out, so that no connection takes the port before the copy has started. */
+const [FIRST_PORT, PORTS] = [20_000, 6_000];
+
+/** Undefined if the port is taken. */
+const listenOn = (port: number, host?: string): Promise<Server | undefined> => {
+  const server = createServer((socket) => socket.destroy())
+    .listen(port, host)
+    .unref();
+  return once(server, 'listening').then(
+    () => server,
+    () => undefined,
+  );
+};
+
+const isFree = async (port: number): Promise<boolean> => {
+  const server = await listenOn(port);
+  if (server) await once(server.close(), 'close');
+  return server !== undefined;
+};
+
+/** A custom lock, with the variables of `--env`. */
+export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
+  readonly environment: Readonly<Record<string, string>>;
+  /** The name of the lock, as the run calls it. */
+  readonly lockName: string;
+}
+
+export class CopyResources implements Disposable {
+  /** A program that gets a port and no host expects its server on 127.0.0.1, where local links are not. */
+  readonly needsLocalhost: boolean;
+  readonly #templates: Templates;
+  /** The placeholders in use. */
+  readonly #names: readonly string[];
+  /** Files may have secrets, so they are in no run folder. */
+  readonly #folder: string;
+  /** The path of that folder that the copies get. */
+  readonly #shortPath: string;
+  readonly #reservations: Server[] = [];
+  /** Root's program may change to another user. That user may enter these folders, and cannot list or guess their names. */
+  readonly #isShared = process.getuid?.() === 0;
+
+  /** @throws UsageError */
+  constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
+    const database = DATABASES.find((name) => name === source.data);
+    const ofData = database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
+    this.#templates = templatesOf({ ...ofData, ...environment }, on === 'other');
+    // A replay does not have the variables of its run.
+    checkFreePorts(source, this.#templates);
+    const ofProgram = placeholderNamesIn(templateTextsOf(source, this.#templates));
+    this.needsLocalhost = ofProgram.some((name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')));
+    this.#names = [...new Set([...ofProgram, ...placeholderNamesIn(scriptsOf(source))])];
+    this.#folder = makeTempFolder(project);
+    this.#shortPath = this.#names.includes('folder') ? makeShortPath(this.#folder) : this.#folder;
+    if (this.#isShared) chmodSync(this.#folder, 0o711);
+  }
+
+  async create(copy: string): Promise<CopyAssignment> {
+    const values: Record<string, string> = { folder: this.#makeFolder(copy, 0o1777) };
+    for (const name of this.#names.filter(isFreePort)) values[name] = String(await this.#reservePort());
+    return { ...this.#templates, values, fileFolder: this.#makeFolder(copy, 0o711) };
+  }
+
+  /** The name is short, since the path of a Unix socket in it may have only 107 bytes. */
+  #makeFolder(copy: string, sharedMode: number): string {
+    const path = join(this.#shortPath, `${copy}-${randomUUID().slice(-8)}`);
+    mkdirSync(path);
+    chmodSync(path, this.#isShared ? sharedMode : 0o700);
+    return path;
+  }
+
+  /** A copy that is down does not hold its port. So the run listens on a twin of that port, which keeps all other commands off it. */
+  async #reservePort(): Promise<number> {
+    for (let tried = 0; tried < PORTS; tried += 1) {
+      const port = FIRST_PORT + randomInt(PORTS);
+      const reservation = await listenOn(port + PORTS, '127.0.0.1');
+      if (!reservation) continue;
+      this.#reservations.push(reservation);
+      if (await isFree(port)) return port;
+    }
+    throw new InfrastructureError('no port is free for {listen}');
+  }
+
+  [Symbol.dispose](): void {
+    for (const reservation of this.#reservations) reservation.close();
+    removeShortPath(this.#folder);
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

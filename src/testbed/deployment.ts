@@ -1,0 +1,70 @@
+/** Where the servers of a run are: started by us, or external. */
+
+import { UsageError } from '../model/errors.ts';
+import { useMysql } from '../servers/data-server.ts';
+import { useServerCommands } from '../servers/kinds/other/server-command.ts';
+import { useStack } from '../servers/kinds/other/use-stack.ts';
+import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
+import { useExternalServers } from '../servers/kinds/redis/external/use-external-servers.ts';
+import { engineAnswers } from '../servers/runtime/docker/engine.ts';
+import type { ClusterPlan } from '../servers/runtime/plan.ts';
+import type { Runtime } from '../servers/runtime/runtime.ts';
+import { chooseMode, type InfraChoice, type ModeContext } from './choose-mode.ts';
+import { externalServersOf, type UsersServers } from './users-servers.ts';
+
+export interface Deployment {
+  /** Where our servers run. Beside external servers, these are Toxiproxy and the ledger. */
+  readonly mode: Runtime['mode'];
+  /** The user's own servers, which keep the lock's keys. Default: ours do. */
+  readonly usersServers?: UsersServers | undefined;
+  /** The address on which containers publish their ports. Default: loopback. */
+  readonly publishAddress?: string | undefined;
+}
+
+/** Puts the user's servers into a plan. */
+export const withUsersServers = (plan: ClusterPlan, { usersServers, mode }: Deployment): ClusterPlan => {
+  switch (usersServers?.kind) {
+    case undefined:
+      return plan;
+    case 'external':
+      return useExternalServers(plan, usersServers.servers, mode);
+    case 'compose':
+      return useStack(plan, usersServers);
+    case 'mysql':
+      return useMysql(plan);
+    case 'commands':
+      return useServerCommands(plan, usersServers.servers, usersServers.setup);
+  }
+};
+
+/** As `--infra` names it. */
+export const infraOf = ({ mode, usersServers }: Deployment): 'external' | Runtime['mode'] =>
+  usersServers?.kind === 'external' ? 'external' : mode;
+
+/** The external servers whose protocol we know: keys of a run are removed there. */
+export const redisServersOf = ({ usersServers }: Deployment): readonly ExternalServer[] =>
+  externalServersOf(usersServers).filter(({ other }) => !other);
+
+/** On external servers, every key of a run begins with the run's name. Not every server allows a colon in a name. */
+export const keyPrefixOf = (deployment: Deployment, project: string): string => {
+  if (deployment.usersServers?.kind !== 'external') return '';
+  return `${project}${redisServersOf(deployment).length > 0 ? ':' : '-'}`;
+};
+
+/** Environment variables for contenders. Certificate authorities are passed for external servers only: loading them costs each contender 0.2 s on a slow machine. */
+export const contenderEnvironment = ({ usersServers }: Deployment): NodeJS.ProcessEnv => {
+  const { NODE_EXTRA_CA_CERTS } = process.env;
+  return usersServers?.kind === 'external' && NODE_EXTRA_CA_CERTS !== undefined ? { NODE_EXTRA_CA_CERTS } : {};
+};
+
+/** Beside external servers it prefers local processes: a container may not reach those servers. */
+export const modeFor = async (infra: InfraChoice | 'external', context: ModeContext): Promise<Runtime['mode']> => {
+  if (infra !== 'external') return chooseMode(infra, context);
+  try {
+    return await chooseMode('local', context);
+  } catch (cause) {
+    // If both modes are missing, the error about Docker is the useful one.
+    if (cause instanceof UsageError || (await engineAnswers())) return chooseMode('docker', context);
+    throw cause;
+  }
+};

@@ -1,0 +1,74 @@
+/** A history file during a run: the conductor writes into it, and watches the lines of all writers. */
+import { Tail } from '../history/tail.ts';
+import { WorkLog } from '../history/work-log.ts';
+import { HistoryWriter } from '../history/writer.ts';
+import type { Begin } from '../model/event.ts';
+import type { Clock, Millis } from '../model/time.ts';
+import { unlessLate } from './unless-late.ts';
+import { Watch } from './watch.ts';
+
+export interface LiveHistoryOptions {
+  readonly file: string;
+  readonly clock: Clock;
+  /** The work log of custom programs that do their own work. */
+  readonly workLog?: string;
+  readonly isReentrant?: boolean | undefined;
+}
+
+export class LiveHistory implements Disposable {
+  readonly file: string;
+  readonly clock: Clock;
+  /** The conductor's writer. */
+  readonly writer: HistoryWriter;
+  readonly watch: Watch;
+  readonly #tail: Tail;
+  readonly #work: WorkLog | undefined;
+
+  constructor({ file, clock, workLog, isReentrant }: LiveHistoryOptions, begin?: Begin) {
+    this.file = file;
+    this.clock = clock;
+    this.writer = this.writerOf('conductor');
+    this.#tail = new Tail(file);
+    this.watch = new Watch(() => this.#tail.read(), begin);
+    if (workLog === undefined) return;
+    const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
+    const work = new WorkLog({ file: workLog, history: file, clock, isReentrant, hasOtherWitness, onLines: () => this.watch.look() });
+    this.#work = work;
+    this.watch.onEvent((event) => {
+      if (event.type === 'death') for (const death of work.died(event)) this.writer.append(death, clock.now());
+    });
+  }
+
+  /** Lines of the work log are copied first, so that the history keeps their order. */
+  writerOf(writer: string): HistoryWriter {
+    return new HistoryWriter({ file: this.file, writer, incarnation: 1, clock: this.clock, before: () => void this.#work?.poll() });
+  }
+
+  /** Takes the holds that other witnesses find. */
+  get workLog(): Pick<WorkLog, 'record' | 'note' | 'inside'> {
+    if (!this.#work) throw new Error('this history has no work log');
+    return this.#work;
+  }
+
+  /** A line of the work log that could not be read. */
+  get unreadableLine(): string | undefined {
+    return this.#work?.misread;
+  }
+
+  /** Resolves when all current work has ended, or after `limit`. Only its end proves that it lasted until now. */
+  async workDone(limit: Millis, signal: AbortSignal): Promise<void> {
+    const startedWork = this.#work?.inside ?? new Set();
+    const isDone = (): boolean => ![...(this.#work?.inside ?? [])].some((hold) => startedWork.has(hold));
+    if (!isDone()) await unlessLate(this.watch.next(isDone, limit, signal), undefined, signal);
+  }
+
+  /** Reads the last lines of all writers. */
+  finish(): void {
+    this.#work?.finish();
+    this.watch.look();
+  }
+
+  [Symbol.dispose](): void {
+    for (const open of [this.writer, this.#tail, this.#work]) open?.[Symbol.dispose]();
+  }
+}

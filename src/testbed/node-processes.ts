@@ -1,0 +1,115 @@
+/**
+ * Starts the Node.js processes of contenders, and keeps them between the runs of a command: a start takes longer than most of what they do. A process
+ * stays only if it reports that nothing is left of its run.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { appendFileSync, closeSync, openSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { pathToFileURL } from 'node:url';
+import { markFor } from '../servers/runtime/owner.ts';
+import { programOf } from '../servers/runtime/package-root.ts';
+import { controlsFileVariable } from '../servers/runtime/preload.ts';
+import { FAMILY_VARIABLE, newMark } from '../servers/runtime/process-family.ts';
+import type { ProcessMessage } from './contender/protocol.ts';
+import type { HostOptions } from './contender-host.ts';
+
+export interface NodeStart extends HostOptions {
+  /** Environment variables beside `PATH`. */
+  readonly environment: NodeJS.ProcessEnv;
+}
+
+/** A process keeps the mark of its family while it waits for a run. */
+const marks = new WeakMap<ChildProcess, string>();
+
+export const markOf = (child: ChildProcess): string | undefined => marks.get(child);
+
+export class NodeProcesses implements AsyncDisposable {
+  readonly #entry: 'main' | 'supervisor';
+  readonly #idle = new Map<ChildProcess, () => void>();
+
+  constructor(entry: 'main' | 'supervisor') {
+    this.#entry = entry;
+  }
+
+  /** One that waits for a run, or else a new one. The latest has most of its code compiled. */
+  take(start: NodeStart): ChildProcess {
+    const latest = start.controls === undefined ? [...this.#idle].at(-1) : undefined;
+    if (!latest) return this.#start(start);
+    const [child, forget] = latest;
+    forget();
+    child.ref();
+    appendFileSync(start.log, ''); // it may be read before the process has opened it
+    child.send({ type: 'log', file: start.log } satisfies ProcessMessage, () => {});
+    return child;
+  }
+
+  /** Ends a run's use of it. */
+  giveBack(child: ChildProcess): void {
+    for (const event of ['message', 'exit', 'close', 'error']) child.removeAllListeners(event);
+    this.keep(child);
+  }
+
+  /** Nobody else may listen to it any more. A process that has ended is not kept. */
+  keep(child: ChildProcess): void {
+    if (child.exitCode !== null || child.signalCode !== null) return;
+    const forget = (): void => {
+      this.#idle.delete(child);
+      child.off('exit', forget);
+    };
+    child.on('exit', forget);
+    child.unref();
+    this.#idle.set(child, forget);
+  }
+
+  /** Starts up to `count` processes for later runs, one at a time, until it is disposed of. A preflight leaves a processor free for that. */
+  startSpares(project: string, count: number): Disposable {
+    let left = count;
+    const startNext = (): void => {
+      if (left === 0) return;
+      left -= 1;
+      const child = this.#start({ project, log: devNull, environment: {}, controls: undefined });
+      child.once('error', () => {}); // the run that needs it starts its own, and reports the error
+      if (child.pid === undefined) return;
+      child.once('message', startNext);
+      child.send({ type: 'load' } satisfies ProcessMessage, () => {});
+      this.keep(child);
+    };
+    startNext();
+    return {
+      [Symbol.dispose]: () => {
+        left = 0;
+      },
+    };
+  }
+
+  #start({ project, log, environment, controls }: NodeStart): ChildProcess {
+    const { file, options } = programOf(`src/testbed/contender/${this.#entry}`);
+    const clockSteps = ['--import', pathToFileURL(programOf('src/testbed/contender/clock-steps').file).href];
+    const { PATH, NODE_PATH } = process.env;
+    const output = openSync(log, 'a');
+    const mark = newMark();
+    try {
+      // A group of its own: a terminal's Ctrl-C is for the conductor, and a stop or kill is for the whole group.
+      const child = fork(file, [markFor(project)], {
+        execArgv: controls === undefined ? [...options] : [...options, ...clockSteps],
+        detached: true,
+        stdio: ['ignore', output, output, 'ipc'],
+        // Node reads NODE_PATH only at its start, and the user's module may need it.
+        env: { PATH, NODE_PATH, [FAMILY_VARIABLE]: mark, ...environment, ...(controls !== undefined && controlsFileVariable(controls)) },
+      });
+      marks.set(child, mark);
+      return child;
+    } finally {
+      closeSync(output);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const ends = [...this.#idle.keys()].map((child) => {
+      child.ref();
+      child.kill('SIGKILL');
+      return new Promise((resolve) => child.once('exit', resolve));
+    });
+    await Promise.all(ends);
+  }
+}

@@ -1,0 +1,67 @@
+/** The process of a contender whose lock runs inside it. */
+import type { ChildProcess } from 'node:child_process';
+import { endFamily, signalAll, statesOf, stopFamily } from '../servers/runtime/process-family.ts';
+import { processTable } from '../servers/runtime/process-table.ts';
+import type { Assignment, FromContender, RunMessage, Signal } from './contender/protocol.ts';
+import type { ContenderHost, HostListener } from './contender-host.ts';
+import { markOf, type NodeProcesses, type NodeStart } from './node-processes.ts';
+
+export class OwnProcess implements ContenderHost {
+  readonly #child: ChildProcess;
+  /** It has got a module, which may start processes outside its group. */
+  #hasFamily = false;
+  #isKilled = false;
+  /** The processes outside its group that a fault has stopped. */
+  #stoppedStrays: readonly number[] = [];
+
+  constructor(start: NodeStart, processes: NodeProcesses, listener: HostListener) {
+    const child = processes.take(start);
+    this.#child = child;
+    child.on('message', (message: FromContender) => {
+      // A process that was killed after it sent `idle` ends as any other.
+      if (message.type !== 'idle' || this.#isKilled) return listener.onMessage(message);
+      this.signal('SIGCONT'); // a fault may have stopped it after its last message
+      processes.giveBack(child);
+      listener.onExit();
+      listener.onClose(null, null);
+    });
+    child.once('exit', () => {
+      listener.onExit();
+      if (this.#hasFamily && !this.#isKilled) endFamily({ mark: markOf(child) });
+    });
+    // Its `exit` may come before its last message: `close` comes when the channel has been read to its end as well.
+    child.once('close', listener.onClose);
+    child.once('error', listener.onError);
+  }
+
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
+  get group(): number | undefined {
+    return this.#child.pid;
+  }
+
+  get isStopped(): boolean {
+    return this.pid !== undefined && processTable.stateOf(this.pid) === 'T';
+  }
+
+  states(): readonly string[] {
+    return statesOf(this.group, this.#stoppedStrays);
+  }
+
+  send(message: Assignment | RunMessage): void {
+    if (message.type === 'assignment') this.#hasFamily = message.customLock !== undefined;
+    if (this.#child.connected) this.#child.send(message, () => {});
+  }
+
+  signal(signal: Signal): void {
+    const { group } = this;
+    if (group === undefined) return;
+    if (signal === 'SIGKILL') this.#isKilled = true;
+    const isSearched = this.#hasFamily && signal !== 'SIGCONT';
+    const strays = isSearched ? stopFamily({ mark: markOf(this.#child), group }).filter((pid) => pid > 0) : this.#stoppedStrays;
+    signalAll([-group, ...strays], signal);
+    this.#stoppedStrays = signal === 'SIGSTOP' ? strays : [];
+  }
+}

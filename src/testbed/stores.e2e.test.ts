@@ -1,0 +1,74 @@
+// @module-tag quick
+
+import { expect, it } from 'vitest';
+import { openTogether } from '../model/open-together.ts';
+import { clockFrom, nanos } from '../model/time.ts';
+import type { Address } from '../model/topology.ts';
+import { databaseVariables, withDataServer } from '../servers/data-server.ts';
+import { newClient, PostgresClient } from '../servers/kinds/postgresql/client.ts';
+import type { RedisServer } from '../servers/kinds/redis/server.ts';
+import { readComposeFile } from '../servers/runtime/compose/file.ts';
+import { planCluster } from '../servers/runtime/compose/plan-cluster.ts';
+import { LocalRuntime } from '../servers/runtime/local/runtime.ts';
+import { composePath } from '../servers/runtime/package-root.ts';
+import { startCluster } from '../servers/start-cluster.ts';
+import { newProject } from './choose-mode.ts';
+import { SetupDump } from './setup-dump.ts';
+import { Stores } from './stores.ts';
+
+const SCHEMA = `create schema "Shop";
+  create table "Shop".items (id int generated always as identity primary key, t text, tags text[], doc jsonb, raw bytea, twice int generated always as (2 * id) stored);
+  create table lines (id serial, item int references "Shop".items on delete cascade);
+  create function refuse() returns trigger language plpgsql as 'begin raise $$append only$$; end';
+  create trigger append_only before delete on lines for each row execute function refuse();
+  insert into "Shop".items (t, tags, doc, raw) values ('a "b", \\c', '{x,NULL}', '{"k": [1]}', '\\x00ff'), (null, null, null, null);
+  insert into lines (item) values (1)`;
+
+const startStores = (signal: AbortSignal) =>
+  openTogether(async (open, close) => {
+    const runtime = open(await LocalRuntime.open(newProject(), { kept: false }));
+    const plan = withDataServer(planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] }), 'postgresql');
+    const cluster = open(await startCluster({ runtime, plan, signal }));
+    const [servers, redis] = [cluster.serversFor('c1'), cluster.node('redis-1').server as RedisServer];
+    const data = servers.data as Address;
+    const stores = new Stores({ servers, variables: databaseVariables('postgresql', data.host, String(data.port)) }, 'single');
+    return { stores, redis, data, [Symbol.asyncDispose]: close };
+  });
+
+it.for([
+  { setup: 'only migrates', sql: '', runs: 1 },
+  { setup: 'also writes to Redis', sql: '', key: 'job', runs: 2 },
+  { setup: 'schedules a job', sql: "create table jobs as select date_trunc('minute', now()) + '10 minutes' as due", runs: 2 },
+])('runs a slow setup that $setup for $runs of two test beds', async ({ sql, key, runs }, { signal }) => {
+  let made = 0;
+  const dump = new SetupDump({ ...clockFrom('0'), now: () => nanos(made * 60_000) });
+  for (const _ of [1, 2]) {
+    await using bed = await startStores(signal);
+    await dump.fill(bed.stores, async () => {
+      made += 1;
+      await using client = new PostgresClient(bed.data);
+      await Promise.all([client.query(`${SCHEMA}; ${sql}`), key && bed.redis.call('SET', key, '1')]);
+    });
+    expect(await bed.stores.sql?.read('select t from "Shop".items i join lines on item = i.id')).toEqual([[['t', 'a "b", \\c']]]);
+  }
+  expect(made).toBe(runs);
+});
+
+it('restores rows, sequences and keys past foreign keys and triggers, and lets no invariant write', async ({ signal, onTestFinished }) => {
+  await using bed = await startStores(signal);
+  const { stores, redis, data } = bed;
+  const client = await newClient(data, 'shop');
+  await client.connect();
+  onTestFinished(() => client.end());
+  await Promise.all([client.query(SCHEMA), redis.call('SET', 'stock', '5', 'EX', '900')]);
+  const [before, saved] = [await stores.fingerprint(), await stores.save()];
+
+  await client.query(`update "Shop".items set t = 'changed'; insert into lines (item) values (2)`);
+  await redis.call('MSET', 'stock', '4', 'sold', '1');
+  expect(await stores.fingerprint()).not.toBe(before);
+  await saved?.restore();
+
+  expect(await stores.fingerprint()).toBe(before);
+  expect(await redis.call('TTL', 'stock')).toBeGreaterThan(0);
+  await expect(stores.sql?.read('insert into lines (item) values (1)')).rejects.toThrow('read-only');
+});

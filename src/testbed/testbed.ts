@@ -1,0 +1,172 @@
+/** Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on a test bed. */
+
+import { join } from 'node:path';
+import type { ClientTraffic } from '../model/client-traffic.ts';
+import { type CopyAssignment, type CustomLockAssignment, serviceOptionsOf } from '../model/custom-lock.ts';
+import { hasInvariant } from '../model/service.ts';
+import type { Millis, Origin } from '../model/time.ts';
+import type { LockServers } from '../model/topology.ts';
+import type { Cluster } from '../servers/cluster.ts';
+import { withDataServer } from '../servers/data-server.ts';
+import type { Tap, TapOptions } from '../servers/links/tap/tap.ts';
+import { openTap, startTapThread } from '../servers/open-tap.ts';
+import type { ClusterPlan } from '../servers/runtime/plan.ts';
+import type { Runtime } from '../servers/runtime/runtime.ts';
+import { startCluster } from '../servers/start-cluster.ts';
+import type { Assignment } from './contender/protocol.ts';
+import { Contenders, type ContendersOptions } from './contenders.ts';
+import { CopyResources, type UsersProgram } from './copy-resources.ts';
+import type { LiveHistory } from './live-history.ts';
+import { setupOf } from './setup-command.ts';
+import { openShell, type Shell, withoutLinks } from './shell.ts';
+import { WorkAddresses } from './work-addresses.ts';
+
+export interface TestbedOptions extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'pool'> {
+  /** The servers outlive the test bed, so that their logs can be saved. The caller removes them. */
+  readonly runtime: Runtime;
+  readonly servers: ClusterPlan;
+  /** Names of the contenders to start. */
+  readonly contenders: readonly string[];
+  /** `contenders` lists every contender of the run, started or not. */
+  readonly tap: Pick<TapOptions, 'contenders' | 'keys' | 'onFailure'>;
+  /** Absent for a built-in lock. */
+  readonly program?: UsersProgram | undefined;
+  readonly history: LiveHistory;
+  /** The origin of the history's clock. */
+  readonly origin: Origin;
+  readonly signal: AbortSignal;
+  /** Shows what the start of the servers waits for. */
+  readonly doing?: (text: string) => void;
+}
+
+/** The lock that contenders compete for, and their workload. */
+export interface LockTask extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
+  readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
+  /** Contenders that make no attempt until their gate opens. */
+  readonly waiting: readonly string[];
+  /** Replaces the lease that a contender asks for. */
+  readonly ttlOf?: (contender: string) => Millis | undefined;
+  /** Replaces the addresses that a contender gets. Default: its own links. The tap is put in front of them. */
+  readonly serversFor?: (contender: string) => LockServers;
+}
+
+export class Testbed implements AsyncDisposable {
+  readonly cluster: Cluster;
+  readonly contenders: Contenders;
+  readonly tap: Tap;
+  readonly work = new WorkAddresses();
+  readonly #options: TestbedOptions;
+  readonly #copies = new Map<string, CopyAssignment | undefined>();
+  readonly #resources: CopyResources | undefined;
+
+  private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster, tap: Tap, resources: CopyResources | undefined) {
+    this.#resources = resources;
+    this.tap = tap;
+    this.#options = options;
+    this.contenders = contenders;
+    this.cluster = cluster;
+    if (options.program?.source.kind === 'program') contenders.trafficOf = (name) => this.#trafficOf(name);
+  }
+
+  async #trafficOf(name: string): Promise<ClientTraffic> {
+    const [toServers, toWork] = [await this.tap.trafficOf(name), this.work.trafficOf(name)];
+    return { openConnections: toServers.openConnections + toWork.openConnections, sent: toServers.sent + toWork.sent };
+  }
+
+  /** Starts servers and contenders at the same time. @throws InfrastructureError naming a server that did not start */
+  static async open(options: TestbedOptions): Promise<Testbed> {
+    const { runtime, servers, history, origin, signal, doing, program } = options;
+    const { writer, clock, watch } = history;
+    const resources = program && new CopyResources(program, runtime.project);
+    const contenders = new Contenders({
+      ...options,
+      customLock: program?.source.kind,
+      project: runtime.project,
+      writer,
+      clock,
+      onWrite: () => watch.look(),
+    });
+    let cluster: Cluster | undefined;
+    try {
+      for (const name of options.contenders) contenders.launch(name);
+      startTapThread();
+      cluster = await startCluster({ runtime, plan: withDataServer(servers, program?.source.data), signal, doing });
+      if (resources && program?.source.setup !== undefined) {
+        doing?.('waiting for the end of --setup');
+        const [copy, log] = [await resources.create('setup'), join(options.logs, 'setup.log')];
+        // Only a test of the data promises the data of `--setup`, and not a run of it.
+        const dump = hasInvariant(serviceOptionsOf(program.source)) ? options.pool?.setupDump : undefined;
+        const context = { cluster, servers: cluster.serversFor(options.contenders[0] ?? ''), copy, log, signal, dump };
+        const setup = setupOf(program.source.setup, program, context);
+        await setup.run();
+        // The server of `--data` keeps what the setup has made.
+        if (program.source.data === undefined) cluster.setup = setup;
+      }
+      const tap = await openTap(cluster, servers, {
+        ...options.tap,
+        onLocalhost: resources?.needsLocalhost,
+        history: history.file,
+        origin,
+        onWrite: () => watch.look(),
+      });
+      return new Testbed(options, contenders, cluster, tap, resources);
+    } catch (cause) {
+      await contenders[Symbol.asyncDispose]();
+      await cluster?.[Symbol.asyncDispose]();
+      resources?.[Symbol.dispose]();
+      throw cause;
+    }
+  }
+
+  /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
+  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ttlOf, ...task }: LockTask): Promise<void> {
+    const { history, origin, signal, pool, clockSteps } = this.#options;
+    const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
+    // A module stays loaded in its process, with all that it remembers.
+    const mayStay = pool !== undefined && !clockSteps && !customLock;
+    const copies = this.#copies;
+    for (const name of this.#options.tap.contenders) copies.set(name, await this.#resources?.create(name));
+    if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
+    const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
+      const copy = copies.get(name);
+      return customLock && copy
+        ? { customLock: { ...customLock, copy, environment: { ...this.work.variablesOf(name), ...customLock.environment } } }
+        : {};
+    };
+    return this.contenders.assign(
+      (name, incarnation) => ({
+        ...task,
+        workload: { ...task.workload, ttl: ttlOf?.(name) ?? task.workload.ttl },
+        ...customLockOf(name),
+        type: 'assignment',
+        name,
+        incarnation,
+        history: history.file,
+        logs: this.#options.logs,
+        origin,
+        servers: serversFor(name),
+        ledger: this.cluster.ledger,
+        mayStay,
+      }),
+      signal,
+    );
+  }
+
+  /** A shell with the variables of a copy that has its assignment. `direct`: it reaches the servers past the tap and all faults. */
+  shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
+    const [{ program }, copy, servers] = [this.#options, this.#copies.get(name), this.cluster.serversFor(name)];
+    if (!program || !copy) throw new Error(`${name} is no copy of a program`);
+    const environment = { CONTENDER: name, ...this.work.variablesOf(name), ...program.environment };
+    return openShell({ ...program, environment }, copy, (open) =>
+      way === 'tapped' ? this.tap.tapped(name, servers) : withoutLinks(this.cluster, servers, open),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.contenders[Symbol.asyncDispose]();
+    this.work[Symbol.dispose]();
+    await this.tap[Symbol.asyncDispose]();
+    await this.cluster[Symbol.asyncDispose]();
+    this.#resources?.[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,81 @@
+/** Follows the history while it is being written: it keeps the record of the run up to date, and waits for events in the order of the file. */
+import { RunState } from '../history/run-state.ts';
+import { TAP } from '../model/conversation.ts';
+import { TooLateError } from '../model/errors.ts';
+import type { Begin, HistoryEvent } from '../model/event.ts';
+import type { Millis } from '../model/time.ts';
+
+type Listener = (event: HistoryEvent) => void;
+
+/** A long run may never set a mark. Of more events than twice this number, `next` no longer finds the tap's and the oldest. */
+const KEPT_EVENTS = 50_000;
+
+export class Watch {
+  /** The record that the judge will build from the same lines. It has each line before any listener does. */
+  readonly run: RunState;
+  #lines = 0;
+  readonly #read: () => HistoryEvent[];
+  readonly #listeners = new Set<Listener>();
+  /** The next event is the last. A listener may call `look`, and that call must go on in the order of the file. */
+  #unread: HistoryEvent[] = [];
+  #sinceMark: HistoryEvent[] = [];
+
+  /** `read` returns the events that were written since its last call. */
+  constructor(read: () => HistoryEvent[], begin?: Begin) {
+    this.#read = read;
+    this.run = new RunState(begin);
+  }
+
+  /** Reads new events. Must be called whenever a writer reports that it has written. */
+  look(): void {
+    this.#unread = this.#read().toReversed().concat(this.#unread);
+    for (let event = this.#unread.pop(); event; event = this.#unread.pop()) {
+      if (this.#sinceMark.length >= 2 * KEPT_EVENTS)
+        this.#sinceMark = this.#sinceMark.filter(({ writer }) => writer !== TAP).slice(-KEPT_EVENTS);
+      this.#sinceMark.push(event);
+      this.run.observe(event, ++this.#lines);
+      for (const listener of this.#listeners) listener(event);
+    }
+  }
+
+  /** Calls `listener` with every new event, until the returned function is called. */
+  onEvent(listener: Listener): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Events so far no longer count for `next`. */
+  mark(): void {
+    this.look();
+    this.#sinceMark = [];
+  }
+
+  /**
+   * Resolves with the first event since the mark for which `wanted` is true. `wanted` is called once for each event, in order, so it may count.
+   * @throws TooLateError after `limit`
+   */
+  async next(wanted: (event: HistoryEvent) => boolean, limit: Millis, signal: AbortSignal): Promise<HistoryEvent> {
+    signal.throwIfAborted();
+    this.look();
+    const already = this.#sinceMark.find(wanted);
+    if (already) return already;
+    return new Promise((resolve, reject) => {
+      const finish = (end: () => void): void => {
+        off();
+        clearTimeout(timer);
+        signal.removeEventListener('abort', abort);
+        end();
+      };
+      const abort = (): void => finish(() => reject(signal.reason));
+      const off = this.onEvent((event) => {
+        if (wanted(event)) finish(() => resolve(event));
+      });
+      const late = (): void => {
+        this.look(); // an event may have been written, and not been reported yet
+        finish(() => reject(new TooLateError(`not seen within ${limit} ms`)));
+      };
+      const timer = setTimeout(late, limit);
+      signal.addEventListener('abort', abort, { once: true });
+    });
+  }
+}

@@ -1,0 +1,115 @@
+/** The work address of each copy: an HTTP server on loopback. It passes each call on, and nothing of a call is stored. */
+
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { WORK_URL } from '../model/application.ts';
+import type { ClientTraffic } from '../model/client-traffic.ts';
+import { type ApiRequest, type SeenCall, seenCallOf } from '../workloads/application/witness/call-route.ts';
+
+/** A longer body is cut off, and so names no key. */
+const LONGEST_BODY = 1 << 20;
+const ROUTES_KEPT = 6;
+/** A request line whose target has a space, or a byte that is no printable ASCII. */
+const UNENCODED_TARGET = /^[A-Z]+ \/[!-~]*[^!-~\r\n].* HTTP\/1\.[01]\r\n/;
+
+export interface Call extends ApiRequest {
+  readonly copy: string;
+  answer(body: string, status?: number): void;
+  /** Breaks the connection. */
+  reset(): void;
+  /** The listener is called if the caller closes the connection before the answer. */
+  onHangUp(listener: () => void): void;
+}
+
+const decoded = (path: string): string => {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return path;
+  }
+};
+
+const callOf = (copy: string, { method = '', url = '', headers }: IncomingMessage, body: string, response: ServerResponse): Call => {
+  const [path = '', ...query] = url.split('?');
+  return {
+    copy,
+    method,
+    path: decoded(path),
+    query: new URLSearchParams(query.join('?')),
+    headers,
+    body,
+    reset: () => void response.socket?.resetAndDestroy(),
+    answer(text, status = 200) {
+      const type = /^\s*[[{]/.test(text) ? 'application/json' : 'text/plain';
+      response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
+    },
+    onHangUp(listener) {
+      response.once('close', () => response.writableEnded || listener());
+    },
+  };
+};
+
+export class WorkAddresses implements Disposable {
+  readonly #servers = new Map<string, Server>();
+  readonly #traffic = new Map<string, ClientTraffic>();
+  /** Gets every call, and must answer it. */
+  onCall = (call: Call): void => call.answer('{}');
+  /** The first routes that were called. */
+  readonly seen = new Map<string, SeenCall>();
+  /** A client has spoken something other than HTTP/1, such as TLS. */
+  hasForeignClient = false;
+  /** A client has sent a key that needs percent-encoding. */
+  hasUnencodedKey = false;
+  /** What is wrong with the first header that could not be read. */
+  wrongHeader: string | undefined;
+
+  async open(copies: readonly string[]): Promise<void> {
+    await Promise.all(copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')));
+  }
+
+  #serve(copy: string): Server {
+    // Without a time limit, a client never sends its next call into a connection that is being closed.
+    const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+      let body = '';
+      request.setEncoding('utf8');
+      request.on('data', (chunk: string) => {
+        if (body.length < LONGEST_BODY) body += chunk;
+      });
+      request.once('end', () => this.#called(callOf(copy, request, body, response)));
+    });
+    server.on('clientError', (error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket) => {
+      if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) this.hasUnencodedKey = true;
+      else this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
+      socket.destroy();
+    });
+    const traffic = { openConnections: 0, sent: 0 };
+    server.on('request', () => traffic.sent++);
+    server.on('connection', (socket) => {
+      traffic.openConnections++;
+      socket.once('close', () => traffic.openConnections--);
+    });
+    this.#traffic.set(copy, traffic);
+    this.#servers.set(copy, server);
+    return server;
+  }
+
+  #called(call: Call): void {
+    const seen = this.seen.size < ROUTES_KEPT ? seenCallOf(call) : undefined;
+    if (seen) this.seen.set(seen.route, seen);
+    this.onCall(call);
+  }
+
+  trafficOf(copy: string): ClientTraffic {
+    return { openConnections: 0, sent: 0, ...this.#traffic.get(copy) };
+  }
+
+  variablesOf(copy: string): Readonly<Record<string, string>> {
+    const address = this.#servers.get(copy)?.address() as AddressInfo | undefined;
+    return address ? { [WORK_URL]: `http://127.0.0.1:${address.port}` } : {};
+  }
+
+  [Symbol.dispose](): void {
+    for (const server of this.#servers.values()) server.close().closeAllConnections();
+  }
+}

@@ -1,0 +1,90 @@
+/** What the nemesis gets for a run of an application: copies that are ready, and a way to keep a holder inside. */
+
+import { startsWithStory } from '../../../model/application.ts';
+import { pause } from '../../../model/deadline.ts';
+import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import type { ServiceRun } from '../../../run/stage.ts';
+import type { Contenders } from '../../../testbed/contenders.ts';
+import type { LiveHistory } from '../../../testbed/live-history.ts';
+import { unlessLate } from '../../../testbed/unless-late.ts';
+import type { ServiceWitness } from '../witness/witnesses.ts';
+import { ApplicationDetention } from './application-detention.ts';
+import { commonestLine, linesPrintedBy } from './commonest-line.ts';
+import { BACKLOG, Readiness } from './readiness.ts';
+import { settleWork } from './settle-work.ts';
+import { WorkProgress } from './work-progress.ts';
+
+/** Work that is overdue by the first time is waited for, and has stopped after the second. */
+const OVERDUE = { suspect: 20_000, certain: 90_000 } as const satisfies Record<string, Millis>;
+
+interface StageOptions {
+  readonly service: ServiceTraits;
+  /** The copies that start at once. */
+  readonly copies: readonly string[];
+  /** Its work is due once in a period. */
+  readonly isPeriodic: boolean;
+  readonly history: LiveHistory;
+  readonly witness: ServiceWitness;
+  readonly contenders: Contenders;
+  /** The folder of the copies' output. */
+  readonly logs: string;
+  readonly signal: AbortSignal;
+}
+
+/** Call it before the copies start. */
+export const applicationStage = ({
+  service,
+  copies,
+  isPeriodic,
+  history: { watch, clock, writer },
+  witness,
+  contenders,
+  logs,
+  signal,
+}: StageOptions): ServiceRun => {
+  const { application, log, hasOwnWork } = service;
+  const detainer = new ApplicationDetention(witness, log?.leader !== undefined);
+  const readiness = new Readiness({ contenders, clock, isUnannounced: witness.isUnannounced });
+  const { infra, foundLock } = watch.run.begin;
+  const progress = new WorkProgress(watch.run, {
+    copies,
+    worksOnce: application?.worksOnce === true,
+    hasNewServers: infra !== 'external',
+    foundLock,
+  });
+  watch.onEvent((event) => {
+    progress.see(event);
+    detainer.follow(event);
+    readiness.see(event);
+  });
+  return {
+    async stage(onStarted) {
+      if (application && !startsWithStory(application)) {
+        await readiness.of(copies, { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork }, signal);
+        onStarted();
+        if (application.takesTurns && hasOwnWork) await readiness.afterTurns(copies, application.interval, signal);
+        else if (isPeriodic) await pause(BACKLOG, signal);
+        writer.append({ type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' }, clock.now());
+      }
+      const settle = (isTrial: boolean) => settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+      return { key: '', contenders, watch, detainer, settle, failWork: witness.failWork, go: async () => {} };
+    },
+    async noteStandstill() {
+      const { from = clock.now() } = progress.standstillAt(clock.now()) ?? {};
+      const overdue = millis(clock.now() - from) - 2 * (application?.interval ?? 0);
+      if (overdue < OVERDUE.suspect) return false;
+      watch.mark();
+      const nextHold = watch.next(({ type }) => type === 'enter', Math.max(1, OVERDUE.certain - overdue), signal);
+      const standstill = !(await unlessLate(nextHold, undefined, signal)) && progress.standstillAt(clock.now());
+      if (!standstill) return false;
+      const printed = commonestLine(linesPrintedBy(copies, logs));
+      writer.append({ ...standstill, ...(printed && { printed }) }, clock.now());
+      return true;
+    },
+    [Symbol.dispose]() {
+      void detainer.releaseAll();
+      witness[Symbol.dispose]();
+    },
+  };
+};

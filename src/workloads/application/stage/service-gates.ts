@@ -1,0 +1,251 @@
+/**
+ * Lets the nemesis treat the copies of a service as contenders for one key.
+ * - The acquire gate stops `--load`. Before a copy's first grant it also holds back the requests of its own work, at the tap.
+ * - The exit gate stops the holder's processes, as slow work would. They go on in time to finish within their leases.
+ * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter` and `exit`. No history has these lines.
+ */
+
+import { expiryOf } from '../../../history/entries.ts';
+import { namesKey } from '../../../model/conversation.ts';
+import { pause, until, within } from '../../../model/deadline.ts';
+import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../../model/event.ts';
+import { processOf } from '../../../model/life.ts';
+import { matchesPattern, SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import type { TapControl, Trap } from '../../../model/trap.ts';
+import type { ContenderControl, GateState } from '../../../testbed/contender-control.ts';
+import type { LiveHistory } from '../../../testbed/live-history.ts';
+import { Watch } from '../../../testbed/watch.ts';
+import { isRelease } from '../witness/request-witness.ts';
+import type { ServiceWitness } from '../witness/witnesses.ts';
+
+const STOP_LIMIT: Millis = 1_000;
+/** A request that was sent before a stop is in the history after this time. */
+const IN_FLIGHT: Millis = 15;
+/** The share of a lease that a detained holder has left when its work is done. */
+const SPARE_LEASE = 0.1;
+/** The share of a session for which its owner may be silent, wherever it is between two heartbeats. */
+const SESSION_SHARE = 0.3;
+/** A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot prove a shorter overlap. */
+const BESIDE_RIVAL: Millis = 120;
+
+export interface ServiceGatesOptions {
+  readonly service: ServiceTraits;
+  readonly usualHold: Millis;
+  /** The story holds grants back until a rival has their key. */
+  readonly withholdsGrants: boolean;
+  readonly begin: Begin;
+  readonly history: LiveHistory;
+  readonly witness: ServiceWitness;
+  readonly contenders: ContenderControl;
+  readonly signal: AbortSignal;
+}
+
+export class ServiceGates implements Disposable {
+  readonly #options: ServiceGatesOptions;
+  readonly #unread: HistoryEvent[] = [];
+  /** The history as the nemesis sees it. */
+  readonly watch: Watch;
+  /** The key that the story is about. */
+  key: string;
+  readonly #traps = new Map<string, Trap>();
+  /** Closed exit gates, and how long each keeps a holder at most. */
+  readonly #exitGates = new Map<string, Millis>();
+  readonly #detained = new Map<string, NodeJS.Timeout>();
+  readonly #stoppedByFault = new Set<string>();
+  /** For each copy, the `op` of the hold that the nemesis has seen. */
+  readonly #shown = new Map<string, number>();
+  readonly #requests = new Map<number, 'acquire' | 'release'>();
+  readonly #answered = new Set<number>();
+  /** The keys that a server has created, by their requests, until the reply is delivered. */
+  readonly #withheld = new Map<number, EventOf<'change'>>();
+
+  constructor(options: ServiceGatesOptions) {
+    this.#options = options;
+    this.watch = new Watch(() => this.#unread.splice(0), options.begin);
+    this.key = options.service.busiestKey ?? '';
+    options.history.watch.onEvent((event) => this.#see(event));
+  }
+
+  /** Call it before the copies start, if they have work of their own. */
+  async holdFirstRequests(tap: TapControl): Promise<void> {
+    for (const contender of this.#options.begin.contenders)
+      this.#traps.set(contender, await tap.setTrap({ contender, topics: ['lock'], count: 1, holds: 'request', scope: 'contender' }));
+  }
+
+  /** Resolves when every copy has asked for a lock. @returns the key that the first copy asks for */
+  async firstRequests(): Promise<string | undefined> {
+    const { service, signal } = this.#options;
+    const sprung = [...this.#traps].map(([copy, trap]) => within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal));
+    const [first] = await Promise.all(sprung);
+    return first?.keys.find((word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word));
+  }
+
+  async #lift(copies: readonly string[]): Promise<void> {
+    const traps = copies.flatMap((copy) => this.#traps.get(copy) ?? []);
+    for (const copy of copies) this.#traps.delete(copy);
+    await Promise.all(traps.map((trap) => trap.lift()));
+  }
+
+  /** Lets all copies work but these. */
+  go(waiting: readonly string[]): Promise<void> {
+    return this.#lift([...this.#traps.keys()].filter((copy) => !waiting.includes(copy)));
+  }
+
+  /** The contenders as faults and the nemesis may use them. */
+  get contenders(): ContenderControl {
+    const { contenders } = this.#options;
+    const own: Partial<ContenderControl> = {
+      gate: (copy, gate, state, atMost) => this.#gate(copy, gate, state, atMost),
+      recover: () => {
+        this[Symbol.dispose]();
+        contenders.recover();
+      },
+      // A detained holder counts as being at work.
+      states: (copy) => contenders.states(copy).map((state) => (state === 'T' && !this.#stoppedByFault.has(copy) ? 'S' : state)),
+      stop: (copy) => {
+        this.#stoppedByFault.add(copy);
+        contenders.stop(copy);
+      },
+      resume: (copy) => {
+        this.#stoppedByFault.delete(copy);
+        if (!this.#detained.has(copy)) contenders.resume(copy);
+      },
+    };
+    return new Proxy(contenders, {
+      get: (target, name: keyof ContenderControl) => {
+        const member = own[name] ?? target[name];
+        return typeof member === 'function' ? member.bind(target) : member;
+      },
+    });
+  }
+
+  async #gate(copy: string, gate: GateName, state: GateState, atMost = Number.POSITIVE_INFINITY): Promise<void> {
+    if (gate === 'acquire') {
+      await Promise.all([this.#options.contenders.gate(copy, gate, state), state === 'open' && this.#lift([copy])]);
+    } else if (state === 'closed') this.#exitGates.set(copy, atMost);
+    else {
+      this.#exitGates.delete(copy);
+      this.#release(copy);
+    }
+  }
+
+  #see(event: HistoryEvent): void {
+    if (this.#options.withholdsGrants) this.#followWithheldGrants(event);
+    if (event.type === 'enter') {
+      if (event.key === this.key) void this.#entered(event);
+    } else if (event.type === 'exit') this.#exited(event);
+    else {
+      if (event.type === 'death') this.#shown.delete(event.contender);
+      this.#show(event);
+      if (event.type === 'request' || event.type === 'reply') this.#conversed(event);
+    }
+  }
+
+  /** Each thread of a copy may wait for a grant. The story goes on with the first of their keys that a rival takes. */
+  #followWithheldGrants(event: HistoryEvent): void {
+    if (event.type === 'reply' && event.request !== undefined) {
+      this.#answered.add(event.request);
+      this.#withheld.delete(event.request);
+    } else if (event.type === 'change' && event.what === 'created' && event.request !== undefined) {
+      if (!this.#answered.has(event.request)) this.#withheld.set(event.request, event);
+    } else if (event.type === 'enter' && this.#exitGates.has(processOf(event.writer)) && this.#shown.size + this.#detained.size === 0) {
+      if ([...this.#withheld.values()].some(({ key, by }) => key === event.key && by !== processOf(event.writer))) this.key = event.key;
+    }
+  }
+
+  #show(event: HistoryEvent): void {
+    this.#unread.push(event);
+    this.watch.look();
+  }
+
+  #showAs(copy: string, body: Body): void {
+    this.#show({ writer: copy, incarnation: 1, seq: 0, at: this.#options.history.clock.now(), ...body });
+  }
+
+  /** An answered attempt counts as a refusal until its `enter` follows. */
+  #conversed(event: EventOf<'request' | 'reply'>): void {
+    const { key } = this;
+    if (event.type === 'request') {
+      const { locks } = this.#options.service;
+      const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
+      // A rival's threads may all wait for other keys of the detained copy.
+      const heldKeys = [...this.#detained.keys()].flatMap((copy) => this.#options.witness.holds.of(copy).map((hold) => hold.key));
+      // On other servers than Redis, `--load` causes every request, and it asks for this key.
+      const isAboutKey = locks ? [key, ...heldKeys].some((one) => namesKey(event, one)) : event.topic !== 'heartbeat';
+      // A holder's other threads may ask too, and its lock may renew.
+      if (!isAboutKey || (f === 'acquire' && this.#shown.has(event.by))) return;
+      this.#requests.set(event.id, f);
+      this.#showAs(event.by, { type: 'invoke', op: event.id, f, key });
+      return;
+    }
+    const op = event.request ?? -1;
+    const f = this.#requests.get(op);
+    if (f === 'release' && !event.error) this.#showAs(event.by, { type: 'ok', op, f, key });
+    if (f === 'acquire') this.#showAs(event.by, { type: 'fail', op, f, key, reason: 'answered' });
+  }
+
+  async #entered({ writer, op, key }: EventOf<'enter'>): Promise<void> {
+    const copy = processOf(writer);
+    if (this.#shown.has(copy) || this.#detained.has(copy)) return;
+    const atMost = this.#exitGates.get(copy);
+    if (atMost !== undefined && !(await this.#detain(copy, writer, atMost))) return;
+    if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) await pause(BESIDE_RIVAL);
+    this.#shown.set(copy, op);
+    this.#showAs(copy, { type: 'ok', op, f: 'acquire', key });
+    this.#showAs(copy, { type: 'enter', op, key });
+  }
+
+  #exited({ writer, op, key }: EventOf<'exit'>): void {
+    const copy = processOf(writer);
+    if (this.#shown.get(copy) !== op) return;
+    this.#shown.delete(copy);
+    this.#showAs(copy, { type: 'exit', op, key });
+  }
+
+  /** @returns false if the holder had left before it stood still. Its next hold is tried then. */
+  async #detain(copy: string, writer: string, atMost: Millis): Promise<boolean> {
+    const { contenders, witness } = this.#options;
+    const hold = witness.holds.of(copy).find(({ key, lane }) => key === this.key && writer === `${copy}/${lane}`);
+    if (!hold) return false;
+    const limit = Math.min(atMost, this.#timeLeft(copy));
+    if (limit <= IN_FLIGHT) return true;
+    contenders.stop(copy);
+    const timer = setTimeout(() => this.#release(copy), limit);
+    this.#detained.set(copy, timer);
+    const standsStill = async (): Promise<true | undefined> => contenders.states(copy).every((state) => state === 'T') || undefined;
+    await until(STOP_LIMIT, copy, standsStill).catch(() => {});
+    await pause(IN_FLIGHT);
+    witness.look();
+    const isInside = witness.holds.of(copy).includes(hold);
+    if (!isInside) this.#release(copy);
+    return isInside;
+  }
+
+  /** How long the copy may stand still, and yet finish all its holds within their leases. */
+  #timeLeft(copy: string): Millis {
+    const { witness, history, usualHold, begin } = this.#options;
+    if (begin.session !== undefined) return SESSION_SHARE * begin.session;
+    const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
+    const now = history.clock.now();
+    const keys = witness.holds.of(copy).map(({ key }) => key);
+    const ends = history.watch.run.entries.open.filter(({ owner, key }) => owner === copy && keys.includes(key)).map(expiryOf);
+    const left = Math.min(lease, ...ends.filter((end) => end > now).map((end) => millis(end - now)));
+    // A holder that renews needs only the time for that.
+    return Number.isFinite(lease) ? left - SPARE_LEASE * lease - (begin.renewed ? SPARE_LEASE * lease : usualHold) : left;
+  }
+
+  #release(copy: string): void {
+    clearTimeout(this.#detained.get(copy));
+    if (!this.#detained.delete(copy)) return;
+    if (this.#shown.has(copy)) this.#showAs(copy, { type: 'gate', gate: 'exit', state: 'passed' });
+    if (!this.#stoppedByFault.has(copy)) this.#options.contenders.resume(copy);
+  }
+
+  /** Opens all gates. */
+  [Symbol.dispose](): void {
+    this.#exitGates.clear();
+    for (const copy of [...this.#detained.keys()]) this.#release(copy);
+    this.go([]).catch(() => {}); // the tap has ended with its test bed
+  }
+}

@@ -1,0 +1,73 @@
+/** What a run of a service has beside its test bed: the witness of its holds, and the gates of its copies. */
+import { grantsNeeded } from '../../../history/quorum.ts';
+import type { CustomLock } from '../../../model/custom-lock.ts';
+import type { Begin } from '../../../model/event.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
+import { steeringOf } from '../../../model/lock-profile.ts';
+import { faultsOf, hasTrials, type Story } from '../../../model/scenario.ts';
+import type { TapControl } from '../../../model/trap.ts';
+import type { ServiceRun } from '../../../run/stage.ts';
+import type { Contenders } from '../../../testbed/contenders.ts';
+import type { LiveHistory } from '../../../testbed/live-history.ts';
+import type { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import { openWitness } from '../witness/witnesses.ts';
+import { applicationStage } from './application-stage.ts';
+import { ServiceGates } from './service-gates.ts';
+
+interface ServiceRunOptions {
+  readonly story: Story;
+  readonly history: LiveHistory & { readonly begin: Begin };
+  readonly contenders: Contenders;
+  readonly addresses: WorkAddresses;
+  readonly tap: TapControl;
+  /** The folder of the copies' output. */
+  readonly logs: string;
+  readonly signal: AbortSignal;
+}
+
+/** Call it before the copies start. @returns undefined if the lock is no service */
+export const openServiceRun = async (
+  customLock: CustomLock | undefined,
+  { story, history, contenders, addresses, tap, logs, signal }: ServiceRunOptions,
+): Promise<ServiceRun | undefined> => {
+  const { service, jobDuration: usualHold = 0 } = customLock?.traits ?? {};
+  if (!service || customLock?.source.kind !== 'program') return undefined;
+  const { begin } = history;
+  const { hasOwnWork } = service;
+  const options = customLock.source.service ?? {};
+  const witness = await openWitness({ service, options, history, copies: begin.contenders, addresses, logs, quorum: grantsNeeded(begin) });
+  const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
+  const isPeriodic = begin.contract?.oncePer !== undefined;
+  if (service.application) return applicationStage({ service, copies, isPeriodic, history, witness, contenders, logs, signal });
+  const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
+  const gates =
+    steeringOf(customLock.traits) === 'gates'
+      ? new ServiceGates({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
+      : undefined;
+  const close = (): void => {
+    gates?.[Symbol.dispose]();
+    witness[Symbol.dispose]();
+  };
+  if (hasOwnWork)
+    await gates?.holdFirstRequests(tap).catch((error: unknown) => {
+      close();
+      throw error;
+    });
+  return {
+    async stage() {
+      if (!gates) return undefined;
+      const firstKey = await gates.firstRequests();
+      // A story that waits for a key while replies are held back needs the one that is certainly asked for.
+      const needsFirstKey = options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
+      if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;
+      return {
+        key: gates.key,
+        contenders: gates.contenders,
+        // A trial traps a request for any key.
+        watch: hasTrials(story) ? history.watch : gates.watch,
+        go: () => gates.go(story.workload.waiting ?? []),
+      };
+    },
+    [Symbol.dispose]: close,
+  };
+};

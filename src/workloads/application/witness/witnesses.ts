@@ -1,0 +1,109 @@
+/** Writes the holds of a service into a live history, as its witness shows them. */
+
+import type { FailWork } from '../../../faults/fault.ts';
+import { InfrastructureError } from '../../../model/errors.ts';
+import type { EventOf } from '../../../model/event.ts';
+import { type ServiceOptions, type ServiceTraits, witnessOf } from '../../../model/service.ts';
+import { every } from '../../../model/ticks.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import { RECORDING_LAG } from '../../../model/tolerances.ts';
+import type { LiveHistory } from '../../../testbed/live-history.ts';
+import type { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import { LogWitness } from './log-witness.ts';
+import { RequestWitness } from './request-witness.ts';
+import { LATE_END, ServiceHolds } from './service-holds.ts';
+import { recogniseLog } from './service-log.ts';
+import { WorkWitness } from './work-witness.ts';
+
+const POLL_INTERVAL: Millis = 5;
+
+export interface WitnessOptions {
+  readonly service: ServiceTraits;
+  readonly options: ServiceOptions;
+  readonly history: LiveHistory;
+  readonly copies: readonly string[];
+  readonly addresses: WorkAddresses;
+  /** The folder of their output. */
+  readonly logs: string;
+  /** How many servers must grant a key. */
+  readonly quorum: number;
+}
+
+export interface ServiceWitness extends Disposable {
+  readonly holds: ServiceHolds;
+  /** Brings the history up to date. */
+  look(): void;
+  /** Marks the hold as the one under test. A call to the work address then lasts until `finish`. */
+  keep(enter: EventOf<'enter'>): void;
+  finish(enter: EventOf<'enter'>): void;
+  readonly failWork: FailWork;
+  /** Whether the copy's log has yet to say that it follows a leader. */
+  isUnannounced(copy: string): boolean;
+}
+
+export const openWitness = async ({
+  service,
+  options,
+  history,
+  copies,
+  addresses,
+  logs,
+  quorum,
+}: WitnessOptions): Promise<ServiceWitness> => {
+  const { log, locks } = service;
+  const { watch, clock } = history;
+  const witness = witnessOf(service);
+  const reading = log && (await recogniseLog(log.sample, options));
+  if (log && !reading) throw new InfrastructureError('the lines that the service logged in its preflight cannot be read any more');
+  const holds = new ServiceHolds(history.workLog);
+  const logWitness = log && reading && new LogWitness({ copies, logs, log, reading, locks, holds, clock });
+  const requestWitness = witness === 'requests' && locks ? new RequestWitness(locks, quorum, holds) : undefined;
+  const workWitness = witness === 'work' ? new WorkWitness({ addresses, options, holds, clock, onChange: () => watch.look() }) : undefined;
+  const stopListening = watch.onEvent((event) => {
+    if (event.type === 'death') holds.died(event.contender);
+    if (event.type === 'request') logWitness?.requested(event);
+    if (event.type === 'rerun') logWitness?.ended(event.writer);
+    // The work address announces each change, so only an overlap needs a later look.
+    if (event.type === 'enter' && workWitness) setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
+    requestWitness?.see(event);
+  });
+  let isOpen = true;
+  // An open call, and a leader that logs only its changes, are inside until they are seen to end.
+  const seesEveryEnd = workWitness !== undefined || log?.leader === 'silent';
+  const look = (): void => {
+    if (!isOpen) return;
+    const before = clock.now();
+    logWitness?.poll();
+    watch.look();
+    // Timers fire before sockets are read, so a hang-up may still be waiting.
+    if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(before));
+  };
+  const timer = workWitness && !logWitness ? undefined : every(POLL_INTERVAL, look);
+  return {
+    holds,
+    look,
+    keep({ writer, key }) {
+      history.workLog.note({ who: writer, key }, 'kept', clock.now());
+      const hold = holds.named(writer);
+      if (hold) workWitness?.keep(hold);
+    },
+    finish({ writer, op }) {
+      const hold = holds.named(writer);
+      if (hold && history.workLog.inside.has(op)) workWitness?.finish(hold);
+    },
+    failWork: (copy, how) => workWitness?.fail(copy, how),
+    isUnannounced: (copy) => logWitness?.isUnannounced(copy) ?? false,
+    [Symbol.dispose]() {
+      if (!isOpen) return;
+      look();
+      if (log?.leader === 'silent') for (const hold of holds.all) holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
+      isOpen = false;
+      timer?.[Symbol.dispose]();
+      stopListening();
+      logWitness?.[Symbol.dispose]();
+      workWitness?.[Symbol.dispose]();
+      // The copies work on for a moment, and nothing will show when these holds end.
+      for (const hold of holds.all) holds.abandon(hold);
+    },
+  };
+};

@@ -1,0 +1,133 @@
+/** Turns calls to the work address into holds. A hold lasts until the test answers its call, or the caller hangs up. */
+
+import type { FailWork } from '../../../faults/fault.ts';
+import { USUAL_WORK } from '../../../model/application.ts';
+import type { ServiceOptions } from '../../../model/service.ts';
+import type { Clock } from '../../../model/time.ts';
+import type { Call, WorkAddresses } from '../../../testbed/work-addresses.ts';
+import { safeguardsOf } from './call-headers.ts';
+import { type KeyOfCall, routeOf } from './call-route.ts';
+import type { ServiceHold, ServiceHolds } from './service-holds.ts';
+
+export interface WorkWitnessOptions {
+  readonly addresses: WorkAddresses;
+  readonly options: ServiceOptions;
+  readonly holds: ServiceHolds;
+  readonly clock: Clock;
+  /** Called when a hold has begun or ended. */
+  readonly onChange: () => void;
+}
+
+interface Work {
+  readonly calls: Set<Call>;
+  readonly timer: NodeJS.Timeout;
+  readonly token: bigint | undefined;
+}
+
+const errorBody = (error: string): string => JSON.stringify({ error });
+
+export class WorkWitness implements Disposable {
+  readonly #options: WorkWitnessOptions;
+  readonly #keyOf: KeyOfCall;
+  readonly #answer: string;
+  readonly #work = new Map<ServiceHold, Work>();
+  /** By key. */
+  readonly #highestTokens = new Map<string, bigint>();
+  #lastKept: ServiceHold | undefined;
+  /** The calls of this copy for this key fail. */
+  #failing: { readonly copy: string; readonly key: string; readonly how: Parameters<FailWork>[1] } | undefined;
+
+  constructor(options: WorkWitnessOptions) {
+    this.#options = options;
+    this.#keyOf = routeOf(options.options);
+    this.#answer = options.options.callAnswer ?? '{}';
+    options.addresses.onCall = (call) => this.#called(call);
+  }
+
+  #called(call: Call): void {
+    const { holds, options, clock, onChange } = this.#options;
+    const key = this.#keyOf(call);
+    if (key === undefined) {
+      call.answer(this.#answer);
+      return;
+    }
+    const safeguards = safeguardsOf(call);
+    if (typeof safeguards === 'string') {
+      this.#options.addresses.wrongHeader ??= safeguards;
+      call.answer(errorBody(safeguards), 400);
+      return;
+    }
+    const token = safeguards.fencing === undefined ? undefined : BigInt(safeguards.fencing);
+    if (token !== undefined && !this.#isStale(key, token)) this.#highestTokens.set(key, token);
+    if (this.#failing?.key === key && this.#failing.copy !== call.copy) this.#failing = undefined;
+    // One holder may call an API several times at once. A call to `WORK_URL/KEY` stands for a whole hold.
+    const joined = options.call === undefined ? undefined : holds.of(call.copy).find((one) => one.key === key);
+    const hold = joined ?? holds.enter(call.copy, key, undefined, clock.now(), safeguards);
+    const work = this.#work.get(hold) ?? { token, calls: new Set(), timer: setTimeout(() => this.finish(hold), USUAL_WORK) };
+    this.#work.set(hold, work);
+    work.calls.add(call);
+    call.onHangUp(() => {
+      if (!work.calls.delete(call) || work.calls.size > 0) return;
+      this.#forget(hold);
+      holds.abandon(hold);
+      onChange();
+    });
+    onChange();
+  }
+
+  #isStale(key: string, token: bigint | undefined): boolean {
+    return token !== undefined && token < (this.#highestTokens.get(key) ?? token);
+  }
+
+  readonly fail: FailWork = (copy, how) => {
+    const open = this.#options.holds.of(copy);
+    const hold = open.find((one) => one === this.#lastKept) ?? open.at(-1);
+    if (!hold) return undefined;
+    const failing = { copy, key: hold.key, how };
+    this.#failing = failing;
+    this.finish(hold);
+    return {
+      [Symbol.dispose]: () => {
+        if (this.#failing === failing) this.#failing = undefined;
+      },
+    };
+  };
+
+  /** The hold lasts until `finish` is called. */
+  keep(hold: ServiceHold): void {
+    this.#lastKept = hold;
+    clearTimeout(this.#work.get(hold)?.timer);
+  }
+
+  /** The `exit` is written before the answer, so it never stands later than the release. */
+  finish(hold: ServiceHold): void {
+    const { holds, clock, onChange } = this.#options;
+    const failure = this.#failing?.copy === hold.copy && this.#failing.key === hold.key ? this.#failing.how : undefined;
+    const isFenced = this.#isStale(hold.key, this.#work.get(hold)?.token);
+    const calls = this.#forget(hold);
+    if (calls.length === 0) return;
+    holds.exit(hold, clock.now(), failure ? 'failed' : isFenced ? 'fenced' : undefined);
+    for (const call of calls) {
+      if (failure === 'reset') call.reset();
+      else if (failure) call.answer(errorBody('the test has made this work fail'), 500);
+      else if (isFenced) call.answer(errorBody('a higher Fencing-Token has been seen'), 409);
+      else call.answer(this.#answer);
+    }
+    onChange();
+  }
+
+  #forget(hold: ServiceHold): Call[] {
+    const work = this.#work.get(hold);
+    this.#work.delete(hold);
+    clearTimeout(work?.timer);
+    const calls = [...(work?.calls ?? [])];
+    work?.calls.clear();
+    return calls;
+  }
+
+  /** Later calls wait in vain: an answer would start work that no history records. */
+  [Symbol.dispose](): void {
+    this.#options.addresses.onCall = () => {};
+    for (const hold of [...this.#work.keys()]) this.#forget(hold);
+  }
+}

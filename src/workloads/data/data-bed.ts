@@ -1,0 +1,135 @@
+/** A test bed as the test of the data uses it: its stores, the invariants, and the requests of its copies. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isWork } from '../../history/call-requests.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import { TOPICS } from '../../model/conversation.ts';
+import { type CustomLock, serviceOptionsOf } from '../../model/custom-lock.ts';
+import type { CallRequest, DataLine } from '../../model/data.ts';
+import { pause } from '../../model/deadline.ts';
+import { CrashError } from '../../model/errors.ts';
+import { openTogether } from '../../model/open-together.ts';
+import { type ServiceOptions, serviceOutputOf } from '../../model/service.ts';
+import { type Millis, millis, type Nanos } from '../../model/time.ts';
+import type { Trap, TrapSpec } from '../../model/trap.ts';
+import { RIVAL, VICTIM } from '../../model/trial.ts';
+import { OutputTail } from '../../testbed/drivers/output-tail.ts';
+import type { LiveHistory } from '../../testbed/live-history.ts';
+import type { Shell } from '../../testbed/shell.ts';
+import { Stores } from '../../testbed/stores.ts';
+import type { Testbed } from '../../testbed/testbed.ts';
+import { Invariants } from './invariants.ts';
+
+export const COPIES = [VICTIM, RIVAL] as const;
+
+/** The tap reports its lines in this rhythm, and silence has no event. */
+const LOOK_INTERVAL: Millis = 20;
+/** Two copies that migrate at their start may collide once. */
+const FAILED_STARTS = 3;
+
+export interface DataBedOptions {
+  readonly customLock: CustomLock;
+  readonly bed: Testbed;
+  readonly history: LiveHistory;
+  /** The folder of the copies' output. */
+  readonly logs: string;
+  readonly signal: AbortSignal;
+}
+
+export class DataBed implements AsyncDisposable {
+  readonly options: ServiceOptions;
+  readonly testbed: Testbed;
+  readonly signal: AbortSignal;
+  readonly stores: Stores;
+  readonly invariants: Invariants;
+  readonly #history: LiveHistory;
+  readonly #logs: string;
+  readonly #close: () => Promise<void>;
+  readonly #failedStarts = new Map<string, number>();
+
+  private constructor({ customLock, bed, history, logs, signal }: DataBedOptions, shell: Shell, close: () => Promise<void>) {
+    this.options = serviceOptionsOf(customLock.source);
+    this.testbed = bed;
+    this.signal = signal;
+    this.#history = history;
+    this.#logs = logs;
+    this.#close = close;
+    this.stores = new Stores(shell, customLock.on);
+    this.invariants = new Invariants({
+      options: this.options,
+      shell,
+      database: this.stores.sql,
+      write: (line) => this.write(line),
+      signal,
+    });
+    history.watch.onEvent((event) => {
+      const hasFailed = event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
+      if (hasFailed) this.#failedStarts.set(event.writer, (this.#failedStarts.get(event.writer) ?? 0) + 1);
+    });
+  }
+
+  /** Call it when the copies have their assignments. */
+  static open(options: DataBedOptions): Promise<DataBed> {
+    return openTogether(async (open, close) => new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close));
+  }
+
+  get now(): Nanos {
+    return this.#history.clock.now();
+  }
+
+  get run(): RunState {
+    return this.#history.watch.run;
+  }
+
+  since(at: Nanos): Millis {
+    return millis(this.now - at);
+  }
+
+  write(line: DataLine): void {
+    this.#history.writer.append(line, this.now);
+    this.#history.watch.look();
+  }
+
+  /** The requests that may read or change data, in order. */
+  requestsOf(copies: readonly string[], from: Nanos): Exchange[] {
+    this.#history.watch.look();
+    const sent = copies.flatMap((copy) => this.run.traffic.sentBy(copy, from, this.now));
+    return sent.filter(isWork).toSorted((one, other) => one.line - other.line);
+  }
+
+  /** @returns false if the limit came first */
+  async until(isMet: () => boolean | Promise<boolean>, limit: Millis): Promise<boolean> {
+    for (const began = this.now; !(await isMet()); await pause(LOOK_INTERVAL, this.signal)) if (this.since(began) > limit) return false;
+    return true;
+  }
+
+  /** Waits for a copy that is starting. @throws CrashError if it keeps ending */
+  async started(copy: string, isReady: () => boolean | Promise<boolean>, limit: Millis): Promise<boolean> {
+    this.#failedStarts.delete(copy);
+    const keepsEnding = (): boolean => (this.#failedStarts.get(copy) ?? 0) >= FAILED_STARTS;
+    const isInTime = await this.until(async () => keepsEnding() || (await isReady()), limit);
+    if (!keepsEnding()) return isInTime;
+    const tail = new OutputTail();
+    for (const line of readFileSync(join(this.#logs, serviceOutputOf(copy)), 'utf8').split('\n')) tail.add(line);
+    throw new CrashError(`${copy} ended ${FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`, tail.lines);
+  }
+
+  setTrap(copy: string, { node, shape, count, followedBy, notOn }: CallRequest, scope: TrapSpec['scope'] = 'connection'): Promise<Trap> {
+    const spec = {
+      contender: copy,
+      nodes: [node],
+      topics: TOPICS,
+      shape,
+      count,
+      ...(followedBy && { followedBy }),
+      ...(notOn && { notOn }),
+    };
+    return this.testbed.tap.setTrap({ ...spec, holds: 'request', scope });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#close();
+  }
+}

@@ -1,0 +1,202 @@
+/** Runs the trials of the data. Each restores the data, holds back one request of a call, lets a rival try, and asks the invariants. */
+
+import { aimAtRequests, type SprungTrap } from '../../faults/at-request.ts';
+import { checkFault } from '../../faults/catalogue.ts';
+import type { AimableFault } from '../../faults/fault.ts';
+import { doesWorkOf } from '../../history/call-requests.ts';
+import type { CallProfile, CallRequest, DataFault, DataTrial } from '../../model/data.ts';
+import { abortedAfter } from '../../model/deadline.ts';
+import { InfrastructureError, TooLateError } from '../../model/errors.ts';
+import type { FaultSpec } from '../../model/fault-kinds.ts';
+import { can, type TopologyKind } from '../../model/topology.ts';
+import type { TrapSpec } from '../../model/trap.ts';
+import { RIVAL, type Trial, VICTIM } from '../../model/trial.ts';
+import type { SavedData } from '../../testbed/stores.ts';
+import type { TrialRunner, TrialsOptions } from '../lock/trials/trials.ts';
+import { type AppCall, CALL_LIMIT, type Calls } from './calls.ts';
+import { COPIES, type DataBed } from './data-bed.ts';
+import { failureAmong } from './invariants.ts';
+import { Rival } from './rival.ts';
+
+/** The preflight has made this many calls in turn. */
+const VERIFIED_CALLS = 3;
+
+type EndFault = () => Promise<void>;
+type HeldCall = SprungTrap & { readonly copy: string; readonly call: AppCall };
+
+/** A fault was not proved, or not healed. The history says which. */
+class UnprovedError extends Error {}
+
+export class DataTrials implements TrialRunner {
+  readonly #bed: DataBed;
+  readonly #calls: Calls;
+  readonly #profile: CallProfile;
+  readonly #nemesis: TrialsOptions;
+  /** Copies that have yet to open their connections and load their code. */
+  readonly #cold = new Set<string>(COPIES);
+  readonly #broken = new Set<DataFault>();
+  #saved: SavedData | undefined;
+
+  constructor(bed: DataBed, calls: Calls, profile: CallProfile, nemesis: TrialsOptions) {
+    this.#bed = bed;
+    this.#calls = calls;
+    this.#profile = profile;
+    this.#nemesis = nemesis;
+  }
+
+  async run(step: string, { data, fault }: Trial): Promise<boolean> {
+    const { log } = this.#nemesis;
+    if (!data || data.fault === 'learn') throw new Error(`${step} is no trial of the data`);
+    const trial = { ...data, fault: data.fault, spec: typeof fault === 'object' ? fault : undefined };
+    // Another trial would only show the same. The plan needs the outcome of every race.
+    if (trial.fault !== 'race' && this.#broken.has(trial.fault)) return true;
+    try {
+      await this.#prepare(step);
+      const hasCome = await (data.at ? this.#race(step, trial, data.at) : this.#betweenCalls(step, trial));
+      log.milestone(step, hasCome ? 'settled' : 'missed', hasCome ? 'the calls have ended' : `the call sent no ${data.at?.shape}`);
+      return true;
+    } catch (error) {
+      if (error instanceof TooLateError) log.milestone(step, 'stuck', error.message);
+      else if (!(error instanceof UnprovedError)) throw error;
+      return false;
+    }
+  }
+
+  /** A cold story has one trial, which meets the copies and the data as they start. */
+  async #prepare(step: string): Promise<void> {
+    await Promise.all(COPIES.map((copy) => this.#calls.caller.ready(copy)));
+    if (!this.#profile.restores) return;
+    this.#saved ??= await this.#bed.stores.save();
+    if (this.#nemesis.workload.cold) return;
+    for (const copy of this.#cold) {
+      await this.#restore();
+      // The first call after a restart of a server may meet a dead connection.
+      if (!doesWorkOf(this.#profile.first, (await this.#calls.make(step, copy)).signatures())) await this.#calls.make(step, copy);
+    }
+    this.#cold.clear();
+    await this.#restore();
+  }
+
+  async #restore(): Promise<void> {
+    if (!this.#saved) throw new InfrastructureError('the data of --setup could not be saved');
+    await this.#saved.restore();
+  }
+
+  async #inject(step: string, fault: FaultSpec | AimableFault): Promise<void> {
+    if (!(await this.#nemesis.inject(step, 'aim' in fault ? (fault as AimableFault) : checkFault(fault)))) throw new UnprovedError();
+  }
+
+  async #heal(step: string): Promise<void> {
+    if (!(await this.#nemesis.heal(step))) throw new UnprovedError();
+  }
+
+  /** The replicas must miss the lock. */
+  async #beforeCall(step: string, { fault }: Planned): Promise<void> {
+    if (fault === 'failover' && can(this.#nemesis.begin.topology as TopologyKind, 'replication'))
+      await this.#inject(`${step}-cut`, { kind: 'cut-replication' });
+  }
+
+  async #strike(step: string, { fault, spec }: Planned, victim: string): Promise<EndFault> {
+    if (!spec) return async () => {};
+    const name = `${step}-${fault}`;
+    await this.#inject(name, 'contender' in spec ? { ...spec, contender: victim } : spec);
+    if (fault === 'restart') await this.#heal(name);
+    for (const copy of fault === 'kill' ? [victim] : fault === 'restart' ? COPIES : []) this.#cold.add(copy);
+    return () => this.#heal(name);
+  }
+
+  async #betweenCalls(step: string, trial: Planned): Promise<true> {
+    await this.#beforeCall(step, trial);
+    await this.#calls.make(step, VICTIM);
+    const endFault = await this.#strike(step, trial, VICTIM);
+    for (const copy of [RIVAL, RIVAL]) await this.#calls.make(step, copy);
+    await endFault();
+    await this.#bed.invariants.verify(step, 'control');
+    return true;
+  }
+
+  /** Begins a call. Either copy may do the work that follows its reply. Undefined if the request does not come. */
+  async #hold(step: string, at: CallRequest, scope: TrapSpec['scope']): Promise<HeldCall | undefined> {
+    const copies = this.#profile.isAsync ? COPIES : [VICTIM];
+    const traps = await Promise.all(copies.map(async (copy) => ({ copy, trap: await this.#bed.setTrap(copy, at, scope) })));
+    const sprung: (SprungTrap & { readonly copy: string })[] = [];
+    for (const one of traps) void one.trap.sprung.then((request) => request && sprung.push({ ...one, request }));
+    const call = await this.#calls.begin(step, VICTIM);
+    await this.#bed.until(() => sprung.length > 0 || call.isOver(), CALL_LIMIT);
+    const [held] = sprung;
+    await Promise.all(traps.map(({ trap }) => trap === held?.trap || trap.lift()));
+    if (!held) return void (await this.#calls.finish(call));
+    const aimed = aimAtRequests('late-request', [held], { contender: held.copy, scope, nodes: [at.node] });
+    await this.#inject(step, { kind: 'late-request', aim: async () => aimed });
+    return { ...held, call };
+  }
+
+  /** The request never arrives. The copy starts again at once, as under a supervisor, and the rival's call is the client's retry. */
+  async #kill(step: string, trial: Planned, { copy, call, trap }: HeldCall, rival: Rival): Promise<EndFault> {
+    const restart = await this.#strike(step, trial, copy);
+    call.abandon();
+    await trap.close();
+    await this.#calls.caller.forget(copy);
+    await Promise.all([restart(), rival.tryOnce().then(() => rival.keepTrying(trial.patience ?? 0))]);
+    return async () => {};
+  }
+
+  /** The rival's first try shows whether anything keeps it out. The fault comes after that. */
+  async #keepHeld(step: string, trial: Planned, held: HeldCall, rival: Rival): Promise<EndFault> {
+    await rival.tryOnce();
+    const [endFault, { barrier }] = [await this.#strike(step, trial, held.copy), rival.facts];
+    // A lock without a lease ends when its server gives up the connection, which may not be the one with the work.
+    if (trial.fault === 'cut' && this.#profile.lease === undefined && barrier !== undefined) {
+      const closing = aimAtRequests('close-before', [held], { contender: held.copy, scope: 'machine', nodes: [barrier] });
+      await this.#inject(`${step}-close`, {
+        kind: 'close-before',
+        aim: async () => ({ ...closing, words: `close the other connections of ${held.copy}` }),
+      });
+      this.#cold.add(held.copy);
+    }
+    if (trial.patience !== undefined) await rival.keepTrying(trial.patience);
+    return endFault;
+  }
+
+  /** @returns whether the request came */
+  async #race(step: string, trial: Planned, at: CallRequest): Promise<boolean> {
+    const [bed, calls, { fault }] = [this.#bed, this.#calls, trial];
+    await this.#beforeCall(step, trial);
+    const held = await this.#hold(step, at, fault === 'cut' ? 'machine' : 'connection');
+    if (!held) return false;
+    const { copy: victim, call, request } = held;
+    const name = victim === VICTIM ? RIVAL : VICTIM;
+    const rival = new Rival(bed, this.#profile, () => calls.begin(step, name, victim));
+
+    const endFault = await (fault === 'kill' ? this.#kill(step, trial, held, rival) : this.#keepHeld(step, trial, held, rival));
+    const releasedAt = bed.now;
+    for (const part of [step, `${step}-close`]) await this.#heal(part);
+    if (fault === 'pause') await endFault();
+    await calls.finish(call, ...rival.calls);
+    await endFault();
+    await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
+    const isComplete = fault !== 'kill' && doesWorkOf(this.#profile.first, call.signatures());
+    bed.write({ type: 'race', step, fault, request: request.id, rival: name, from: call.from, releasedAt, ...rival.facts, isComplete });
+    await this.#verify(step, fault, 1 + rival.calls.length);
+    return true;
+  }
+
+  async #verify(step: string, fault: DataFault, callsMade: number): Promise<void> {
+    const { invariants } = this.#bed;
+    const { isAsync, background, loop, lags } = this.#profile;
+    // Nothing is at work that could mend the data. A find gets the full time when it is confirmed.
+    const isFinal = fault === 'race' && !this.#nemesis.workload.cold && !isAsync && !lags && background.length === 0;
+    // A loop mends its data in later rounds, if at all.
+    for (const late = abortedAfter(invariants.settle); loop && !isFinal && !late.aborted && failureAmong(await invariants.ask()); )
+      for (const copy of COPIES) await this.#calls.make(step, copy);
+    const failure = await invariants.verify(step, 'trial', isFinal || loop ? 0 : undefined);
+    if (failure) this.#broken.add(fault);
+    if (failure?.result !== 'broken' || callsMade <= VERIFIED_CALLS || !this.#saved || fault === 'failover') return;
+    await this.#restore();
+    for (let made = 0; made < callsMade; made += 1) await this.#calls.make(step, made === 0 ? VICTIM : RIVAL);
+    await invariants.verify(step, 'control');
+  }
+}
+
+/** `spec`: the fault of the catalogue that comes while the request is held. */
+type Planned = DataTrial & { readonly fault: DataFault; readonly spec: FaultSpec | undefined };

@@ -1,0 +1,109 @@
+/** The faults that a hunt draws from. One contender, the victim, is in trouble, and the others go on. */
+import { draw, drawOne, shuffled } from '../../../model/random.ts';
+import type { FaultSpec, NodeSelector } from '../../../model/scenario.ts';
+import { can } from '../../../model/topology.ts';
+import { VICTIM } from '../../../model/trial.ts';
+import type { HuntProfile } from './profile.ts';
+
+/**
+ * What a fault acts on. Two faults on one target would be in each other's way. They are injected in this order: a link can only be probed while its server runs,
+ * and a clock only read while its process does.
+ */
+export const TARGETS = ['links', 'servers', 'clock', 'process'] as const;
+export type Target = (typeof TARGETS)[number];
+
+type Random = () => number;
+
+/** A kind of fault whose parameters are still to be drawn. */
+export interface Hazard {
+  /** Also the name of its step. */
+  readonly name: string;
+  readonly target: Target;
+  /** No server grants the lock while it lasts. */
+  readonly isOutage?: true;
+  readonly fits: (profile: HuntProfile) => boolean;
+  readonly draw: (profile: HuntProfile, random: Random) => FaultSpec;
+}
+
+const always = (): boolean => true;
+const hasProtocol = ({ topology }: HuntProfile): boolean => can(topology, 'protocol');
+
+const minorityOf = (voters: readonly string[]): number => Math.floor((voters.length - 1) / 2);
+const someOf = (voters: readonly string[], count: number, random: Random): string[] => shuffled(random, voters).slice(0, count).sort();
+
+/** All servers, or so many voters that a quorum is just lost or just kept. */
+const drawNodes = ({ voters }: HuntProfile, random: Random): NodeSelector => {
+  const spare = minorityOf(voters);
+  const count = drawOne(random, [voters.length, voters.length, spare + 1, spare + 1, spare]);
+  return count < 1 || count === voters.length ? 'all' : someOf(voters, count, random);
+};
+
+const onLinks = (name: string, fits: Hazard['fits'], fault: FaultSpec): Hazard => ({
+  name,
+  target: 'links',
+  fits,
+  draw: (profile, random) => ({ ...fault, nodes: drawNodes(profile, random), from: VICTIM }),
+});
+
+const onMinority = (kind: 'kill' | 'pause'): Hazard => ({
+  name: `${kind}-minority`,
+  target: 'servers',
+  fits: ({ canSpareMinority }) => canSpareMinority,
+  draw: ({ voters }, random) => ({
+    kind,
+    nodes: voters.length > 0 ? someOf(voters, minorityOf(voters), random) : drawOne(random, ['primary', 'a replica']),
+  }),
+});
+
+const onClock = (name: string, leases: number): Hazard => ({
+  name,
+  target: 'clock',
+  fits: ({ isInProcess }) => isInProcess,
+  draw: ({ ttl }) => ({ kind: 'step-contender-clock', contender: VICTIM, by: leases * ttl }),
+});
+
+export const LATE_REPLIES = onLinks('late-replies', hasProtocol, { kind: 'hold-replies' });
+export const PARTITION = onLinks('partition', always, { kind: 'cut', direction: 'both' });
+export const STOP: Hazard = { name: 'stop', target: 'process', fits: always, draw: () => ({ kind: 'stop-contender', contender: VICTIM }) };
+export const CRASH: Hazard = {
+  name: 'crash',
+  target: 'process',
+  fits: always,
+  draw: () => ({ kind: 'kill-contender', contender: VICTIM }),
+};
+/** It widens the gap between two requests of every contender, and so brings out races. */
+export const SLOW_NETWORK: Hazard = {
+  name: 'slow-network',
+  target: 'links',
+  fits: always,
+  draw: (_, random) => ({ kind: 'latency', nodes: 'all', latency: Math.round(draw(random, [20, 40])) }),
+};
+
+export const HAZARDS: readonly Hazard[] = [
+  LATE_REPLIES,
+  PARTITION,
+  onLinks('lost-replies', hasProtocol, { kind: 'cut', direction: 'downstream' }),
+  onLinks('lost-requests', hasProtocol, { kind: 'cut', direction: 'upstream' }),
+  onLinks('disconnect', always, { kind: 'refuse' }),
+  SLOW_NETWORK,
+  onMinority('kill'),
+  onMinority('pause'),
+  {
+    name: 'restart',
+    target: 'servers',
+    isOutage: true,
+    fits: ({ canRestartAll }) => canRestartAll,
+    draw: () => ({ kind: 'kill', nodes: 'all' }),
+  },
+  {
+    name: 'freeze',
+    target: 'servers',
+    isOutage: true,
+    fits: ({ canPauseAll }) => canPauseAll,
+    draw: () => ({ kind: 'pause', nodes: 'all' }),
+  },
+  onClock('clock-back', -10),
+  onClock('clock-ahead', 10),
+  STOP,
+  CRASH,
+];

@@ -1,0 +1,153 @@
+/**
+ * Runs schedule after schedule, and investigates each failure. A violation that can be repeated ends the hunt. After a standstill it goes on, since a
+ * violation would matter more.
+ */
+
+import { join } from 'node:path';
+import { type OnInternalError, reportingTo } from '../../../model/errors.ts';
+import type { Story } from '../../../model/scenario.ts';
+import type { Shard } from '../../../model/shard.ts';
+import { onWorkers } from '../../../search/workers.ts';
+import { type HuntCause, huntCauseOf, idOf, isAmong, isReported } from './cause.ts';
+import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
+import { nearestCallIn } from './nearest-call.ts';
+import type { HuntProfile } from './profile.ts';
+import { drawSchedule } from './schedule.ts';
+import { storyOf } from './schedule-story.ts';
+import { type HuntTally, withRun } from './tally.ts';
+
+export interface HuntOptions extends InvestigationOptions {
+  readonly profile: HuntProfile;
+  readonly seed: string;
+  /** Options of the lock. They replace drawn ones. */
+  readonly lockOptions: Readonly<Record<string, string>>;
+  /** Names of causes that are no find. */
+  readonly ignored: readonly string[];
+  /** What an earlier hunt has done. */
+  readonly tally: HuntTally;
+  /** The part of the hunt that this machine makes. Default: all of it. */
+  readonly shard?: Pick<Shard, 'index' | 'total'> | undefined;
+  readonly onInternalError: OnInternalError;
+  readonly onTally: (tally: HuntTally) => void;
+}
+
+export const WHOLE = { index: 1, total: 1 } as const;
+
+/** A hunt gives up after this many runs without a single verdict. */
+const HOPELESS = 20;
+
+/** After so many shrunk stories of one cause, the best will do. */
+const STORIES = 3;
+
+/** A shrunk find ranks first, then the higher rate. The extra run puts 3 of 4 above 1 of 1. */
+const rankOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
+const bestOf = (finds: readonly Find[]): Find => finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
+
+/** Yields a find as soon as its story fails reliably, and all others at the end: a violation is real even if it never happens again. */
+export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
+  const search = new Search(options);
+  const pending = new Map<HuntCause, readonly Find[]>();
+  for (let failure = await search.next(); failure; failure = await search.next()) {
+    const { cause } = failure;
+    const find = await investigate(failure, options).catch(reportingTo(options.onInternalError));
+    if (!find) continue;
+    if (find === 'shared' || (cause.dependsOnTime && !find.isRepeatable)) {
+      if (find === 'shared') search.dismiss('shared');
+      else if (find.isCutShort) search.postpone(failure);
+      else search.dismiss('unconfirmed');
+      continue;
+    }
+    const finds = [...(pending.get(cause) ?? []), find];
+    pending.set(cause, finds);
+    if (find.count < RELIABLE && finds.filter(({ isShrunk }) => isShrunk).length < STORIES) continue;
+    pending.delete(cause);
+    search.ignore(cause);
+    yield bestOf(finds);
+    if (!cause.isStandstill) break;
+  }
+  for (const finds of pending.values()) yield bestOf(finds);
+}
+
+export const withLockOptions = (story: Story, options: Readonly<Record<string, string>>): Story =>
+  Object.keys(options).length === 0 ? story : { ...story, options: { ...story.options, ...options } };
+
+interface DrawnFailure extends Failure {
+  /** The number of its schedule. */
+  readonly index: number;
+}
+
+/** Draws and runs schedules, several at once. */
+class Search {
+  readonly #options: HuntOptions;
+  readonly #ignored: ReadonlySet<string>;
+  readonly #reported: Set<string>;
+  /** Failures that wait for their investigation. */
+  #failures: DrawnFailure[] = [];
+  #tally: HuntTally;
+
+  constructor(options: HuntOptions) {
+    this.#options = options;
+    this.#ignored = new Set(options.ignored);
+    this.#reported = new Set(options.tally.sweep?.found);
+    this.#tally = options.tally;
+  }
+
+  /** Resolves to the next failure of the lock, or to undefined when the hunt is over. */
+  async next(): Promise<DrawnFailure | undefined> {
+    if (this.#failures.length > 0) return this.#failures.shift();
+    const unfinished = [...this.#tally.unfinished];
+    await onWorkers(this.#options.jobs, this.#options.signal, async (signal, stop) => {
+      await this.#run(unfinished.shift() ?? this.#deal(), signal).catch(
+        reportingTo((error) => {
+          this.#options.onInternalError(error);
+          this.#update({ ...this.#tally, runs: this.#tally.runs + 1, doubt: error.sentence });
+        }),
+      );
+      if (this.#failures.length > 0) stop();
+      return this.#tally.judged > 0 || this.#tally.runs - this.#options.tally.runs < HOPELESS;
+    });
+    return this.#failures.shift();
+  }
+
+  ignore(cause: HuntCause): void {
+    this.#reported.add(idOf(cause));
+    this.#failures = this.#failures.filter((failure) => failure.cause !== cause);
+  }
+
+  /** Counts a failure that is no find. */
+  dismiss(reason: 'shared' | 'unconfirmed'): void {
+    this.#update({ ...this.#tally, [reason]: this.#tally[reason] + 1 });
+  }
+
+  /** Leaves a failure to the hunt that resumes this one. */
+  postpone({ index }: DrawnFailure): void {
+    const { unfinished, undecided } = this.#tally;
+    this.#update({ ...this.#tally, unfinished: [index, ...unfinished], undecided: [...undecided, index] });
+  }
+
+  #deal(): number {
+    const { next, unfinished } = this.#tally;
+    this.#tally = { ...this.#tally, next: next + 1, unfinished: [...unfinished, next] };
+    return next;
+  }
+
+  async #run(index: number, signal: AbortSignal): Promise<void> {
+    const { profile, seed, lockOptions, runner, scope, shard: { index: part, total } = WHOLE } = this.#options;
+    const schedule = drawSchedule(profile, seed, index * total + part - 1);
+    const story = withLockOptions(storyOf(schedule, profile), lockOptions);
+    const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
+    if (!result) return;
+    const nearest = result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
+    const tally = withRun(this.#tally, schedule, result, nearest);
+    const isOther = (one: number): boolean => one !== index;
+    this.#update({ ...tally, unfinished: tally.unfinished.filter(isOther), undecided: tally.undecided.filter(isOther) });
+    const cause = huntCauseOf(result, scope);
+    if (cause && !isAmong(cause, this.#ignored) && !isReported(cause, this.#reported)) this.#failures.push({ story, result, cause, index });
+    else runner.discard(result);
+  }
+
+  #update(tally: HuntTally): void {
+    this.#tally = tally;
+    this.#options.onTally(tally);
+  }
+}

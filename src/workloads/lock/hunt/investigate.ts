@@ -1,0 +1,127 @@
+/** Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story, and counts how often the smallest one fails. */
+import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
+import { breachClassOf } from '../../../model/failures.ts';
+import type { LockDefinition } from '../../../model/lock.ts';
+import { plural } from '../../../model/phrases.ts';
+import type { Story } from '../../../model/scenario.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { RunResult } from '../../../model/verdict.ts';
+import { withDeadline } from '../../../run/conductor/run-deadline.ts';
+import { Repeats, type Score } from '../../../search/repeats.ts';
+import type { StoryRunner } from '../../../search/story-runner.ts';
+import { referenceOf } from '../planning/expected-outcome.ts';
+import { type HuntCause, huntCauseOf, type Scope } from './cause.ts';
+import { contentionAlone } from './reductions.ts';
+import { shrink } from './shrink.ts';
+
+export interface InvestigationOptions {
+  readonly runner: Pick<StoryRunner, 'subject' | 'canRun' | 'run' | 'discard'>;
+  readonly scope: Scope;
+  readonly jobs: number;
+  /** Aborts when time is over, or the user interrupts. What is known by then is the result. */
+  readonly signal: AbortSignal;
+  readonly doing: (text: string) => void;
+}
+
+export interface Failure {
+  readonly story: Story;
+  /** A run of this story that shows the cause. */
+  readonly result: RunResult;
+  readonly cause: HuntCause;
+}
+
+export interface Find extends Failure, Score {
+  /** The name of its scenario. */
+  readonly name: string;
+  readonly isRepeatable: boolean;
+  readonly isShrunk: boolean;
+  /** Time was over before the investigation was. */
+  readonly isCutShort: boolean;
+  /** The step that caused it, if the story has several that may have. */
+  readonly blamed?: string | undefined;
+  /** The built-in lock, if it was run on this story and did not fail in this way. */
+  readonly survivor?: string;
+}
+
+export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
+  `${breach ? breachClassOf(breach) : name}-${seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
+
+const REPEATS = 3;
+const COUNTED = 10;
+export const RELIABLE = 9;
+/** A smaller story may wait for an event that no longer comes. Its run is ended when it takes twice as long as the first, and this much more. */
+const SLACK: Millis = 5_000;
+
+/** @returns `shared` if the built-in lock fails in the same way */
+export const investigate = async (failure: Failure, options: InvestigationOptions): Promise<Find | 'shared'> => {
+  const { runner, scope, jobs, signal, doing } = options;
+  const { cause } = failure;
+  const name = nameOfFind(cause, failure.result.seed);
+  const run = runsFor(failure, name, runner);
+  const shows = (result: RunResult): boolean => huntCauseOf(result, scope) === cause;
+  const repeats = new Repeats(failure.result, [failure.story], { ...options, run, shows });
+  const findOf = (story: Story): Find => {
+    const score = repeats.scoreOf(story);
+    return { ...score, cause, name, isRepeatable: score.count >= REPEATS, isShrunk: false, isCutShort: false };
+  };
+  /** Runs the built-in lock on the story. It names no survivor if there is no such lock, or its run proves nothing. */
+  const controlOf = async (story: Story): Promise<'fails' | Pick<Find, 'survivor'>> => {
+    const reference = scope === 'own' ? referenceFor(story, runner) : undefined;
+    const result = reference && (await run(story, signal, reference));
+    if (result && shows(result)) return 'fails';
+    return reference && result?.asExpected ? { survivor: reference.name } : {};
+  };
+  doing(`${cause.name}: running it again`);
+  const race = contentionAlone(failure.story);
+  const racing = failure.story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
+  // The repeats may need every job.
+  if (jobs <= REPEATS) await racing;
+  const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(failure.story, REPEATS)]);
+  const isRace = mayBeRace && (await repeats.fails(race, REPEATS - 1));
+  const start = isRace ? race : failure.story;
+  if (!isRace && !failsEachTime) {
+    const find = findOf(start);
+    // If no repeat passed, time was over.
+    return { ...find, isCutShort: find.count === find.runs };
+  }
+  if ((await controlOf(start)) === 'fails') return 'shared';
+  const smaller = await shrink(start, {
+    jobs,
+    signal,
+    fails: async (story, runs) => runner.canRun(story) && (await repeats.fails(story, runs)),
+    onStory: ({ steps, workload }) =>
+      doing(`${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`),
+  });
+  // Three lucky runs may have made the story too small. Then an earlier one is the find.
+  for (const story of [...smaller.toReversed(), start]) {
+    const uncounted = { ...findOf(story), isCutShort: true };
+    if (signal.aborted) return uncounted;
+    doing(`${cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
+    repeats.reset(story);
+    const isReliable = await repeats.fails(story, COUNTED, story === start ? 0 : RELIABLE);
+    if (signal.aborted) return uncounted;
+    if (!isReliable) continue;
+    const control = await controlOf(story);
+    if (control !== 'fails') return { ...findOf(story), isShrunk: true, ...control };
+  }
+  return 'shared';
+};
+
+/** The built-in lock of the same kind, if it is another lock than the subject and can run the story. */
+const referenceFor = (story: Story, runner: InvestigationOptions['runner']): LockDefinition | undefined => {
+  const { lock, topology } = runner.subject;
+  const { lock: name } = referenceOf(story, topology, lock);
+  return SOUND_LOCKS.find((sound) => sound.name === name && sound !== lock && runner.canRun(story, sound));
+};
+
+/** Runs stories for a failure, each with a seed of its own. */
+const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['runner']) => {
+  const { phases, seed } = failure.result;
+  const usual = phases.reduce((sum, { took }) => sum + took, 0);
+  let started = 0;
+  return async (story: Story, signal: AbortSignal, lock?: LockDefinition): Promise<RunResult | undefined> => {
+    using deadline = story === failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
+    started += 1;
+    return await runner.run({ story, name, seed: `${seed}-${started}`, signal: deadline?.signal ?? signal, ...(lock && { lock }) });
+  };
+};

@@ -1,0 +1,180 @@
+/**
+ * Turns a schedule into a story. The victim gets to its moment alone, the faults begin, and then the others ask for the lock. So a late answer
+ * says "granted", and a late request meets the next holder.
+ */
+import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
+import { effectsOf } from '../../../model/fault-kinds.ts';
+import { contenderNames, type Range, type Role, type Servers, type Step, type Story, type Workload } from '../../../model/scenario.ts';
+import type { Millis } from '../../../model/time.ts';
+import { millis } from '../../../model/time.ts';
+import { BACKOFF, ROUND_TRIP } from '../../../model/tolerances.ts';
+import { can } from '../../../model/topology.ts';
+import { VICTIM } from '../../../model/trial.ts';
+import { CRASH, STOP } from './hazards.ts';
+import type { HuntProfile } from './profile.ts';
+import type { DrawnFault, DrawnSchedule } from './schedule.ts';
+
+const NEXT_HOLDER = 'c2';
+/** It has the lock that the victim waits for. */
+const FIRST_HOLDER = 'c3';
+
+const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
+/** Long enough for a request to be on its way. */
+const SENT: Millis = millis(ROUND_TRIP);
+/** Longer than clients usually wait for a connection. */
+const CONNECTED: Millis = 2_500;
+/** The check of liveness tolerates a free lock that nobody gets for a lease and this long. */
+const STANDSTILL: Millis = millis(BACKOFF);
+const LONG_LEASE: Millis = 15_000;
+
+export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story => {
+  const { topology, ttl, voters } = profile;
+  const timeout = schedule.isPatient ? TIMEOUTS.patient : TIMEOUTS.impatient;
+  const servers = serversOf(schedule, profile);
+  return {
+    ...(Object.keys(servers).length > 0 && { servers }),
+    ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: timeout } }),
+    workload: workloadOf(schedule, profile),
+    steps: [...openingOf(schedule, profile), ...endingOf(schedule, profile)],
+    recovery: { grants: 2, within: 4 * ttl + STANDSTILL },
+    coverage: { faultsMeetLiveLock: false },
+    expect: expectationOf(schedule, profile),
+  };
+};
+
+/** No lock survives a Redis that comes back empty. */
+const serversOf = ({ faults }: DrawnSchedule, { voters, canRestartAll }: HuntProfile): Servers => ({
+  ...(voters.length > 0 && { independent: voters.length }),
+  ...(canRestartAll && faults.some(({ fault }) => effectsOf(fault.kind).losesKeys) && { redis: { appendonly: 'yes' } }),
+});
+
+const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as const;
+
+/** What our own lock on these servers does. Only Redlock promises to check the time that is left at a grant. */
+const expectationOf = ({ moment, faults, worksBriefly }: DrawnSchedule, { voters }: HuntProfile): Expectation => {
+  if (voters.length === 0)
+    return mayViolate([...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'], 'a holder that is held up may outlast its lease');
+  // A late grant of a custom lock looks like an overrun. So an overrun counts if nothing else can make the victim late.
+  const mayBeLate = ({ hazard, duration }: DrawnFault): boolean => hazard === STOP || hazard.target === 'servers' || duration === 'lease';
+  return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
+    ? holds('a grant that comes after its lease is refused')
+    : mayViolate(HELD_UP, 'a holder that is held up may outlast its lease');
+};
+
+const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
+
+const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: HuntProfile): Role => {
+  const { ttl } = profile;
+  const leases = moment === 'extending' ? 2 : moment === 'holding' ? 0.6 : 0.25;
+  return {
+    ...(!worksBriefly && { hold: exactly(leases * ttl) }),
+    ...(moment === 'extending' && profile.extends && { extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
+    ...(!retries && { attempts: 1 }),
+    ...(moment === 'connecting' && { connects: 'late' }),
+  };
+};
+
+const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): Workload => {
+  const { moment, faults, contenders, isWarm, hasLongLease } = schedule;
+  const { ttl } = profile;
+  const isGated = moment === 'connecting' || moment === 'acquiring' || moment === 'waiting';
+  const starter = !isGated ? VICTIM : moment === 'waiting' ? FIRST_HOLDER : undefined;
+  const starters = isWarm && moment !== 'extending' ? [VICTIM, NEXT_HOLDER] : [starter];
+  const roles: Record<string, Role> = {
+    [VICTIM]: victimOf(schedule, profile),
+    // What was delayed finds the lock free after `next-exit`, and else taken.
+    [NEXT_HOLDER]: { [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(0.3 * ttl) },
+    ...(moment === 'waiting' && { [FIRST_HOLDER]: { hold: exactly(0.7 * ttl), attempts: 1 } }),
+  };
+  return {
+    contenders,
+    ttl: hasLongLease ? LONG_LEASE : ttl,
+    hold: [20, 40],
+    think: [30, 60],
+    retry: [10, 30],
+    waiting: contenderNames(contenders).filter((name) => !starters.includes(name)),
+    roles: Object.fromEntries(Object.entries(roles).filter(([, role]) => Object.keys(role).length > 0)),
+  };
+};
+
+/** When a step begins. */
+type Cue = Pick<Step, 'when' | 'detain' | 'atLatest'>;
+
+const AT_ONCE: Cue = { when: { on: 'previous' } };
+const ONCE_SENT: Cue = { when: { on: 'previous', plus: SENT } };
+
+const onEnter = (by: string): Cue => ({ when: { on: 'event', type: 'enter', by } });
+
+/** The holder stays until the step has taken effect. */
+const whileInside = (by: string, ttl: Millis): Cue => ({
+  ...onEnter(by),
+  detain: { gate: 'exit', until: 'done', atMost: Math.round(0.8 * ttl) },
+});
+
+const injection = ({ hazard, fault, length }: DrawnFault): Step => ({
+  name: hazard.name,
+  ...AT_ONCE,
+  inject: fault,
+  ...(length !== undefined && { for: length }),
+});
+
+const startingAt = (cue: Cue, steps: readonly Step[]): Step[] => steps.map((step, index) => (index === 0 ? { ...step, ...cue } : step));
+
+/** Brings the victim to its moment, injects the faults, and lets the others in. */
+const openingOf = ({ moment, faults, contenders, isWarm }: DrawnSchedule, { ttl }: HuntProfile): Step[] => {
+  const late = contenderNames(contenders).filter((name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER));
+  const others: Step = { name: 'others-ask', ...AT_ONCE, let: late };
+  const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
+  const warmUp = (keep: readonly string[]): Step[] =>
+    isWarm ? [{ name: 'warm-up', when: { on: 'gate', gate: 'acquire', after: 2 }, keep: [...keep, NEXT_HOLDER] }] : [];
+  const injections = faults.map(injection);
+  switch (moment) {
+    case 'connecting':
+      return [...injections, ask, { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECTED }];
+    case 'acquiring': {
+      // The victim must run until it has asked, and read its clock before the step.
+      const early = faults.filter(({ hazard }) => hazard.target === 'links' || hazard.target === 'servers').length;
+      return [...warmUp([VICTIM]), ...injections.slice(0, early), ask, ...startingAt(ONCE_SENT, [...injections.slice(early), others])];
+    }
+    case 'waiting': {
+      const taken: Step[] = isWarm ? [{ name: 'holder-asks', ...AT_ONCE, let: [FIRST_HOLDER] }] : [];
+      return [...warmUp([VICTIM]), ...taken, { ...ask, ...onEnter(FIRST_HOLDER) }, ...startingAt(ONCE_SENT, injections), others];
+    }
+    case 'extending': {
+      const extended: Cue = { when: { on: 'event', type: 'ok', f: 'extend', by: VICTIM }, atLatest: Math.round(0.8 * ttl) };
+      return [...startingAt(isWarm ? extended : onEnter(VICTIM), injections), others];
+    }
+    case 'holding':
+      return [...warmUp([]), ...startingAt(whileInside(VICTIM, ttl), injections), others];
+    case 'releasing':
+      // The victim leaves as soon as the first fault stands, and its release runs into it.
+      return [
+        ...warmUp([]),
+        ...startingAt(whileInside(VICTIM, ttl), injections.slice(0, 1)),
+        ...startingAt(ONCE_SENT, injections.slice(1)),
+        others,
+      ];
+  }
+};
+
+/** Heals the faults that last until an event of the next holder. */
+const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile): Step[] => {
+  const lasting = faults.filter(({ length }) => length === undefined);
+  if (lasting.length === 0) return [];
+  // A killed victim takes too long to start for the next holder to wait, and has nothing to say.
+  const entered = lasting.some(({ hazard }) => hazard === CRASH) ? onEnter(NEXT_HOLDER) : whileInside(NEXT_HOLDER, ttl);
+  const cue: Cue = lasting.some(({ duration }) => duration === 'next-exit')
+    ? { when: { on: 'event', type: 'exit', by: NEXT_HOLDER } }
+    : entered;
+  // A session may last for twice its timeout.
+  const atLatest = Math.round(2.5 * ttl) + 2 * ownWork + (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
+  const namesOf = (isClock: boolean): string[] =>
+    lasting.flatMap(({ hazard }) => ((hazard.target === 'clock') === isClock ? [hazard.name] : []));
+  const [clock, others] = [namesOf(true), namesOf(false)];
+  // The clock stays wrong until the victim has read its late answers.
+  const steps: Step[] = [
+    ...(others.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: others }] : []),
+    ...(clock.length > 0 ? [{ name: 'clock-right', ...ONCE_SENT, heal: clock }] : []),
+  ];
+  return startingAt({ ...cue, atLatest }, steps);
+};

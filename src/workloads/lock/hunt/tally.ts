@@ -1,0 +1,69 @@
+/** What a hunt has done so far. It is stored, so that the hunt can be resumed. */
+import { z } from 'zod';
+import type { RunResult } from '../../../model/verdict.ts';
+import { huntCauseOf } from './cause.ts';
+import { type NearestCall, nearerOf } from './nearest-call.ts';
+import { combinationsIn, type DrawnSchedule } from './schedule.ts';
+
+const count = z.number().int().nonnegative().default(0);
+const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
+
+const stageSchema = z.object({ trials: count, tried: count, took: count });
+
+const sweepSchema = z.object({
+  /** The requests of the lock, in all its phases. */
+  requests: count,
+  /** Further requests, which get no faults. */
+  leftOut: z.exactOptional(z.number().int().positive()),
+  /** One fault at one request. */
+  single: stageSchema,
+  /** Pairs of faults, long waits, and faults of the servers. */
+  further: stageSchema,
+  /** The names of the trials that were judged, or that do not fit their request. */
+  done: z.array(z.string()).default([]),
+  /** The bugs that were reported. */
+  found: z.array(z.string()).default([]),
+});
+
+export type SweepTally = Readonly<z.output<typeof sweepSchema>>;
+
+export const tallySchema = z.object({
+  /** Absent until the lock's requests are known. */
+  sweep: sweepSchema.optional(),
+  /** The number of the next schedule. */
+  next: count,
+  /** Schedules before `next` whose runs were cut short. They come first. */
+  unfinished: scheduleNumbers,
+  runs: count,
+  /** Runs that proved something. */
+  judged: count,
+  /** Runs in which the lock failed as our own lock of its kind does. */
+  shared: count,
+  /** Failures that a busy machine can cause, and that did not happen again. */
+  unconfirmed: count,
+  /** Schedules with such a failure that there was no time to repeat. They are `unfinished` too. */
+  undecided: scheduleNumbers,
+  /** The combinations of judged runs. */
+  tried: z.array(z.string()).default([]),
+  nearest: z.object({ apart: z.number().optional(), servers: z.number().optional() }).default({}),
+  /** Why the latest run without a verdict has none. */
+  doubt: z.string().optional(),
+});
+export type HuntTally = Readonly<z.output<typeof tallySchema>>;
+
+export const NOTHING_TRIED: HuntTally = tallySchema.parse({});
+
+export const withRun = (tally: HuntTally, schedule: DrawnSchedule, result: RunResult, nearest: NearestCall): HuntTally => {
+  const { verdict, failure, doubts } = result;
+  const runs = tally.runs + 1;
+  const isJudged = verdict === 'violated' || (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));
+  if (!isJudged) return { ...tally, runs, doubt: failure ?? doubts[0] };
+  return {
+    ...tally,
+    runs,
+    judged: tally.judged + 1,
+    shared: tally.shared + Number(verdict !== 'holds' && huntCauseOf(result, 'own') === undefined),
+    tried: [...new Set([...tally.tried, ...combinationsIn(schedule)])],
+    nearest: nearerOf(tally.nearest, nearest),
+  };
+};

@@ -1,0 +1,188 @@
+/** Adapts a story to the profile of a custom lock. */
+
+import { type CustomLock, hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
+import { UsageError } from '../../../model/errors.ts';
+import { holds } from '../../../model/expectation.ts';
+import { type LockProfile, profileOf } from '../../../model/lock-profile.ts';
+import { duration } from '../../../model/phrases.ts';
+import {
+  DEFAULT_LIMIT,
+  hasTrials,
+  isLongWork,
+  type Recovery,
+  type Role,
+  type Step,
+  type Story,
+  type Trigger,
+} from '../../../model/scenario.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import { BACKOFF } from '../../../model/tolerances.ts';
+import { ARRANGEMENTS } from '../../../model/topology.ts';
+import {
+  awaitsPromotion,
+  countsAnswers,
+  expectsOverrun,
+  hasFault,
+  injects,
+  isExtended,
+  mapRoles,
+  mapSteps,
+  waitsFor,
+  withoutExtensions,
+} from '../../../run/planning/story-steps.ts';
+import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
+import { clientsOf } from '../../../servers/kinds.ts';
+import { forSteering } from './for-steering.ts';
+import { outlasting } from './hold-time.ts';
+import { withLongerLimits } from './limits.ts';
+
+/**
+ * Example: with a program on Sentinel, the holder in `failover` is detained for at most 0.9 of its lease, and the primary is killed even if the
+ * lock grants nothing.
+ *
+ * The four passes have this order:
+ * 1. The lease scales the story's own times. Later passes add times that must not be scaled.
+ * 2. Each step allows for what the lock may do. This pass adds and removes no step.
+ * 3. The steps are rewritten for the lock's steering, which works on the final triggers and limits.
+ * 4. The recovery and the expectation come last, since the other passes read or lengthen them.
+ * @param requested the lease of `--ttl`
+ * @throws UsageError if the lease is too short to be observed
+ */
+export const forCustomLock = (original: Story, customLock: CustomLock, requested: Millis | undefined, scenario: string): Story => {
+  const lock = profileOf(customLock);
+  const worked = lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work' ? withDoubleWork(original) : original;
+  const leased = forRenewal(withLease(worked, leaseOf(original, customLock, requested), lock.delay), lock);
+  const tolerant = withTolerantSteps(leased, lock, scenario);
+  const steered = forSteering(tolerant, lock);
+  return expectedToHold({ ...steered, recovery: recoveryOf(steered, lock) });
+};
+
+/** If no server ends the lease, only a rival shows that its renewal has stopped. That rival may count a whole lease from its next look. */
+const withDoubleWork = (story: Story): Story =>
+  mapRoles(story, (role) => (role.hold ? { ...role, hold: [2 * role.hold[0], 2 * role.hold[1]] } : role));
+
+/** Applies `--ttl` to a replayed story, which was adapted to its lock in the first run. */
+export const withRequestedLease = (story: Story, customLock: CustomLock, requested: Millis | undefined): Story =>
+  requested === undefined ? story : withLease(story, leaseOf(story, customLock, requested));
+
+/** Servers that count in seconds round down: a lease of one second would read as zero. */
+const LEAST_STEPS = 3;
+
+/** The lock's own lease, or the requested one. @throws UsageError if it is too short to be observed */
+const leaseOf = ({ workload }: Story, customLock: CustomLock, requested: Millis | undefined): Millis => {
+  const { on, traits } = customLock;
+  const least = LEAST_STEPS * (clientsOf(on)?.leaseStep ?? 1);
+  const lease = traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
+  if (lease !== undefined && lease < least)
+    throw new UsageError(`a lease of ${lease / 1_000} s is too short to observe: ${ARRANGEMENTS[on].words} reports whole seconds`, {
+      hint: `Use ${least / 1_000} s or more.`,
+    });
+  return lease ?? Math.max(least, workload.ttl);
+};
+
+/** Scales the times of a story to the lease of the lock. `delay`: how long the servers block a lock after its session has ended. */
+const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
+  const before = story.workload.ttl;
+  const ratio = ttl / before;
+  const scale = (limit: Millis): Millis => Math.round(limit * Math.max(1, ratio)) + delay;
+  // A holder that is to outlast its lease also has to wait out the delay.
+  const extraDetention = expectsOverrun(story) ? delay : 0;
+  // A role that works for longer than its lease still does.
+  const scaledRole = (role: Role): Role => {
+    if (isLongWork(story)) return outlasting(role, before, ttl);
+    const { hold } = role;
+    return hold && hold[0] > before ? { ...role, hold: [scale(hold[0]), scale(hold[1])] } : role;
+  };
+  const scaled = mapRoles(withLongerLimits({ ...story, workload: { ...story.workload, ttl } }, { scale }), scaledRole);
+  return mapDetentions(scaled, (atMost) => Math.round(atMost * ratio) + extraDetention);
+};
+
+const mapDetentions = (story: Story, change: (atMost: Millis) => Millis): Story =>
+  mapSteps(story, (step) => (step.detain ? { ...step, detain: { ...step.detain, atMost: change(step.detain.atMost) } } : step));
+
+/**
+ * The test extends a lease only if the lock renews on demand. And it keeps no holder past a lease that nobody renews, since it would cause that
+ * overlap itself. A lease that was timed by a takeover includes the wait for the rival's next attempt, so the real one may be half as long.
+ */
+const forRenewal = (story: Story, { steering, renewal, hasLease, isObserved }: LockProfile): Story => {
+  const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
+  const share = (part: number): Millis => Math.round((isObserved ? part : 0.45) * story.workload.ttl);
+  const detained = (long: Story): Story => mapDetentions(long, (atMost) => Math.min(share(0.9), atMost));
+  if (!isExtended(story)) return isUnrenewed ? detained(story) : story;
+  if (renewal === 'on-demand') return story;
+  const unextended = withoutExtensions(story);
+  // Such a story asks what the holder does at the end of its lease.
+  if (!isUnrenewed || !hasLease || isLongWork(story) || expectsOverrun(story)) return unextended;
+  const most = share(0.6);
+  return mapRoles(detained(unextended), (role) => (role.hold && role.hold[1] > most ? { ...role, hold: [most, most] } : role));
+};
+
+/** After a lease has ended, the next contender enters within this time. */
+const TAKEOVER_LIMIT: Millis = 3_000;
+/** Requests that a lock may send before the one that writes its key. */
+const EARLIER_REQUESTS = 3;
+
+/** Each change is to another field of the step, or to another kind of step. */
+const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): Story => {
+  const holding = story.steps.findIndex((step) => injects(step, 'holdsReplies'));
+  const cut = story.steps.findIndex((step) => injects(step, 'cutsReplication'));
+  const atMost = story.workload.ttl + TAKEOVER_LIMIT;
+  const limit = DEFAULT_LIMIT + EARLIER_REQUESTS * atMost;
+  const leftOut = `${scenario} delays all replies, and the lock wrote no key within ${duration(limit)}. It probably sends several requests before that`;
+  return mapSteps(story, ({ landsWithin, losesKey, ...step }, index): Step => {
+    const { when } = step;
+    const follows = (other: number): boolean => other >= 0 && index > other;
+    return {
+      ...step,
+      // A lock that sends another request first would never write its key. So each reply does arrive, but too late for the lease.
+      ...(index === holding && 'inject' in step && { inject: { ...step.inject, atMost } }),
+      ...(follows(holding) && when.on === 'key' && when.state === 'present' && { limit, leftOut }),
+      // A story for sessions counts refusals. A program may ask seldom, and need not report them. With a lease, the next holder is the better signal.
+      ...(lock.hasLease && story.expectOf?.session && countsAnswers(when) && { when: exitOf(when) }),
+      // Some locks refuse every contender while no replica has their key. Then the primary dies without a holder.
+      ...(follows(cut) && waitsFor(step, 'enter') && { refusable: true }),
+      // The wait for a durable key may be long, and it is how such a lock survives the fault.
+      ...(landsWithin !== undefined && !lock.waitsUntilDurable && { landsWithin }),
+      // These keys may be there after a restart, even in a run that has tested the lock.
+      ...(losesKey && !lock.waitsUntilDurable && !lock.staysWhenFree && { losesKey }),
+    };
+  });
+};
+
+const exitOf = (when: Trigger): Trigger => ({ on: 'event', type: 'exit', ...('by' in when && { by: when.by }) });
+
+/** A waiter that backs off makes its next attempt within this time. */
+const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
+
+const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
+  const { recovery, expect } = story;
+  const least = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
+  // A server of an unknown kind counts as restarted when it answers a probe, and may serve its clients only later.
+  const restart = !isObserved && !recovery.unhealed && hasFault(story, 'stopsNode') ? READINESS_LIMIT : 0;
+  return { ...recovery, within: Math.max(least, recovery.within) + restart };
+};
+
+/** A custom lock is expected to hold, except where no lock could work. With fencing tokens, two holders are allowed. Trials say what they allow. */
+const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story => {
+  const { workload, expect } = story;
+  if (expect.kind === 'unavailable' || hasTrials(story)) return story;
+  if (!workload.fenced || expect.kind !== 'violations') return { ...story, expect: holds('nothing else is known of it') };
+  return { ...story, expect: { ...expect, required: [], allowed: [...expect.required, ...expect.allowed] } };
+};
+
+/**
+ * A client that waits inside its lock may not ask the new primary before the old lease has ended (Redisson). So a new contender joins after the
+ * promotion, as new requests do in a real service.
+ */
+export const withNewcomer = (story: Story): Story => {
+  const { steps, workload } = story;
+  const at = steps.findIndex(awaitsPromotion) + 1;
+  // A story that was shrunk from a run has its newcomer already.
+  if (at === 0 || steps.some((step) => step.name === 'newcomer')) return story;
+  const name = `c${workload.contenders + 1}`;
+  return {
+    ...story,
+    workload: { ...workload, contenders: workload.contenders + 1, waiting: [...(workload.waiting ?? []), name] },
+    steps: steps.toSpliced(at, 0, { name: 'newcomer', when: { on: 'previous' }, let: [name] }),
+  };
+};

@@ -1,0 +1,32 @@
+/** Lengthens the time limits of a story, for a lease or for holds that last longer than those it was written for. */
+import { DEFAULT_LIMIT, type Step, type Story } from '../../../model/scenario.ts';
+import type { Millis } from '../../../model/time.ts';
+
+/** How many holds may have to pass before the step's trigger comes. */
+export const holdsAwaited = ({ when }: Step, { workload }: Story): number => {
+  if (when.on === 'gate') return when.after + workload.contenders;
+  return when.on === 'event' ? (when.count ?? 1) : 0;
+};
+
+interface LongerLimits {
+  /** Applied to every limit first, and to each `atLatest`. */
+  readonly scale?: (limit: Millis) => Millis;
+  /** The time to add. */
+  readonly forStep?: (step: Step) => Millis;
+  readonly forRecovery?: Millis;
+  /** Replaces the number of grants that the recovery waits for. */
+  readonly grants?: number;
+}
+
+export const withLongerLimits = (
+  story: Story,
+  { scale = (limit) => limit, forStep = () => 0, forRecovery = 0, grants = story.recovery.grants }: LongerLimits,
+): Story => ({
+  ...story,
+  steps: story.steps.map((step) => ({
+    ...step,
+    limit: scale(step.limit ?? DEFAULT_LIMIT) + forStep(step),
+    ...(step.atLatest !== undefined && { atLatest: scale(step.atLatest) }),
+  })),
+  recovery: { ...story.recovery, grants, within: scale(story.recovery.within) + forRecovery },
+});

@@ -1,0 +1,68 @@
+/**
+ * A lock may use fewer independent servers than it is given, such as three of five. Then it is tested on as many as it uses. Otherwise faults would
+ * hit servers that do not matter to it, and a majority of all servers would not be a majority of its own.
+ */
+
+import type { CustomLock, Source } from '../../../model/custom-lock.ts';
+import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import { list } from '../../../model/phrases.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import { sourceInWords } from '../planning/custom-lock-definition.ts';
+import { measureUnseenLock } from './measure-lease.ts';
+import { type ObservedLock, observeLock } from './observe-lock.ts';
+import { UnseenLock } from './observed-keys.ts';
+import type { PreflightOptions } from './preflight-bed.ts';
+import type { ServersInUse } from './server-inspector.ts';
+
+const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
+
+const usesFirstServers = ({ all, used }: ServersInUse): boolean => used.every((node, index) => node === all[index]);
+const usesSameServers = (one: ServersInUse, other: ServersInUse): boolean => one.used.join() === other.used.join();
+
+const HINT = 'REDIS_URLS has the addresses: use all of them, or the first three. A lock on one Redis is for --on single.';
+
+const unusedServers = (name: string, { all, used }: ServersInUse, more = ''): UsageError =>
+  new UsageError(`${name} keeps its key only on ${list(used)}, out of ${all.length} independent Redis servers${more}`, { hint: HINT });
+
+/** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
+export const observeOnUsedServers = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
+  const observed = await observeLock(source, on, options).catch((error: unknown) => {
+    if (!(error instanceof UnseenLock)) throw error;
+  });
+  if (!observed) return measureUnseenLock(source, on, options);
+  const { customLock, servers } = observed;
+  const { all, used } = servers;
+  if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
+  const name = sourceInWords(source);
+  if (used.length < majorityOf(all.length)) throw unusedServers(name, servers, ', and that is no majority');
+  if (!usesFirstServers(servers)) {
+    // A lock that uses the servers that answer first uses others the next time.
+    if (usesSameServers(servers, (await observeLock(source, on, options)).servers)) throw unusedServers(name, servers);
+    return customLock;
+  }
+  const withFewer = await observeOnFewerServers(source, options, name, servers);
+  // With fewer servers it uses fewer again: it stops asking as soon as it has a majority.
+  if (withFewer.servers.used.length < used.length) return customLock;
+  if (options.confinedOn !== undefined)
+    throw new UsageError(`${name} uses ${used.length} of the ${all.length} servers that --own-redis names`, { hint: 'Name only those.' });
+  options.say(`${name} uses ${used.length} of ${all.length} independent Redis: it is tested on ${used.length}.`);
+  return { ...withFewer.customLock, traits: { ...withFewer.customLock.traits, servers: used.length } };
+};
+
+/** @throws UsageError if the lock does not run on that many servers */
+const observeOnFewerServers = async (
+  source: Source,
+  options: PreflightOptions,
+  name: string,
+  servers: ServersInUse,
+): Promise<ObservedLock> => {
+  const count = servers.used.length;
+  try {
+    return await observeLock(source, 'independent', { ...options, servers: count });
+  } catch (cause) {
+    options.signal.throwIfAborted();
+    if (cause instanceof UsageError || cause instanceof InfrastructureError)
+      throw unusedServers(name, servers, `, and with ${count} it fails: ${cause.message}`);
+    throw cause;
+  }
+};

@@ -1,0 +1,400 @@
+/** Runs copies of a custom lock on a test bed without faults, and waits for what they report. */
+
+import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Contract } from '../../../model/contract.ts';
+import type { CustomLock, Source } from '../../../model/custom-lock.ts';
+import { pause } from '../../../model/deadline.ts';
+import { CrashError, type InfrastructureError, TooLateError } from '../../../model/errors.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
+import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
+import { RUNS } from '../../../model/runs-folder.ts';
+import type { Story, Workload } from '../../../model/scenario.ts';
+import { LISTEN, type ServiceOptions, type ServiceTraits, serviceOutputOf } from '../../../model/service.ts';
+import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
+import type { LockServers, TopologyKind } from '../../../model/topology.ts';
+import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
+import { CONFINED } from '../../../servers/kinds/redis/confined.ts';
+import type { ComposeFile } from '../../../servers/runtime/compose/file.ts';
+import { planCluster } from '../../../servers/runtime/compose/plan-cluster.ts';
+import type { Runtime } from '../../../servers/runtime/runtime.ts';
+import { makeTempFolder } from '../../../servers/runtime/temp-folder.ts';
+import { newProject, openRuntime } from '../../../testbed/choose-mode.ts';
+import type { Contenders } from '../../../testbed/contenders.ts';
+import { contenderEnvironment, type Deployment, keyPrefixOf, withUsersServers } from '../../../testbed/deployment.ts';
+import { assignCustomLock } from '../../../testbed/environment.ts';
+import { LiveHistory } from '../../../testbed/live-history.ts';
+import { Testbed } from '../../../testbed/testbed.ts';
+import type { TestbedPool } from '../../../testbed/testbed-pool.ts';
+import type { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import { openWitness, type ServiceWitness } from '../../application/witness/witnesses.ts';
+import { ServerInspector } from './server-inspector.ts';
+import { withAddressHint } from './wrong-address.ts';
+
+export interface PreflightOptions {
+  readonly compose: ComposeFile;
+  readonly deployment: Deployment;
+  /** Variables that the user passes to the program. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** The lease of `--ttl`. */
+  readonly ttl?: Millis | undefined;
+  /** The stories that will be run, if they fit. Undefined if they are not known yet. */
+  readonly stories?: readonly Story[] | undefined;
+  /** What the user says that the lock promises. */
+  readonly contract?: Contract | undefined;
+  readonly say: (line: string) => void;
+  /** Shows the current step. */
+  readonly doing: (text: string) => void;
+  readonly signal: AbortSignal;
+  /** Gets the likely result, if the rest of the preflight is a long wait that seldom changes it. */
+  readonly onForecast?: ((lock: CustomLock) => void) | undefined;
+  /** Has processes for the copies. */
+  readonly pool?: TestbedPool | undefined;
+  /** The number of external servers that the run will use. There a lock may access only its own key, so the preflight allows no other. */
+  readonly confinedOn?: number;
+  /** The number of independent servers, where the lock uses fewer than there are. */
+  readonly servers?: number;
+}
+
+const FAILURE_INTERVAL: Millis = 100;
+/** A program that neither prints nor works for this time has stopped for good. */
+const IDLE_LIMIT: Millis = 10_000;
+const LONGEST_WAIT: Millis = 120_000;
+/** The share of processor time that counts as work. A program that starts on a busy machine may get no more. */
+const WORKING_SHARE = 0.01;
+const RESOURCE = 'orders';
+
+export const FIRST_COPY = 'c1';
+/** Competes with the first copy for the lock. It starts later, and its gate is closed at first. */
+export const SECOND_COPY = 'c2';
+
+export class PreflightBed implements AsyncDisposable {
+  readonly #options: PreflightOptions;
+  readonly #runtime: Runtime;
+  readonly #folder: string;
+  readonly #workLog: string;
+  readonly #origin: Origin;
+  readonly #history: LiveHistory;
+  #testbed: Testbed | undefined;
+  #inspector: ServerInspector | undefined;
+  /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
+  #wasAcquired = false;
+  #on: TopologyKind = 'other';
+  #restartsPrograms = false;
+  #hasKeptLogs = false;
+  #ttlOfSecondCopy: Millis | undefined;
+  #tapFailure: InfrastructureError | undefined;
+  /** The links to these servers refuse connections. Must be set before `prepare`. */
+  blocked: ReadonlySet<string> = new Set();
+  /** All lines so far, including the tap's. It takes every key for a key of the lock. */
+  readonly events: HistoryEvent[] = [];
+
+  private constructor(runtime: Runtime, options: PreflightOptions) {
+    this.#options = options;
+    this.#runtime = runtime;
+    this.#origin = newOrigin();
+    this.#folder = makeTempFolder(runtime.project);
+    this.#workLog = join(this.#folder, 'work.jsonl');
+    const file = join(this.#folder, 'history.jsonl');
+    writeFileSync(file, '');
+    this.#history = new LiveHistory({
+      file,
+      clock: clockFrom(this.#origin),
+      workLog: this.#workLog,
+      isReentrant: options.contract?.reentrant,
+    });
+    this.#history.watch.onEvent((event) => this.events.push(event));
+  }
+
+  static async open(options: PreflightOptions): Promise<PreflightBed> {
+    const { deployment, compose, say } = options;
+    const { mode, publishAddress } = deployment;
+    const runtime = await openRuntime(mode, { project: newProject(), outlivesUs: false, file: compose.path, say, publishAddress });
+    return new PreflightBed(runtime, options);
+  }
+
+  /** `LOCK_KEY` of the copies. A confined lock gets a unique name, so that a lock with a fixed name is noticed. */
+  get lockName(): string {
+    const { confinedOn, deployment } = this.#options;
+    return confinedOn === undefined
+      ? `${keyPrefixOf(deployment, this.#runtime.project)}${RESOURCE}`
+      : `${this.#runtime.project}:${RESOURCE}`;
+  }
+
+  get contenders(): Contenders {
+    if (!this.#testbed) throw new Error('not prepared');
+    return this.#testbed.contenders;
+  }
+
+  get work(): WorkAddresses {
+    if (!this.#testbed) throw new Error('not prepared');
+    return this.#testbed.work;
+  }
+
+  /** A copy has called its work address. */
+  get hasCalls(): boolean {
+    return (this.#testbed?.work.seen.size ?? 0) > 0;
+  }
+
+  /** Writes the holds of both copies into the history. */
+  openWitness(service: ServiceTraits, options: ServiceOptions): Promise<ServiceWitness> {
+    const copies = [FIRST_COPY, SECOND_COPY];
+    return openWitness({ service, options, history: this.#history, copies, addresses: this.work, logs: this.#folder, quorum: 1 });
+  }
+
+  /** Copies the output of the copies to a folder that outlives the preflight. @returns that folder */
+  keepLogs(kept = join(RUNS, 'preflight')): string {
+    this.#hasKeptLogs = true;
+    rmSync(kept, { recursive: true, force: true });
+    cpSync(this.#folder, kept, { recursive: true, filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path) });
+    return kept;
+  }
+
+  get servers(): ServerInspector {
+    if (!this.#inspector) throw new Error('not prepared');
+    return this.#inspector;
+  }
+
+  /** The servers to which a copy has sent a byte. Toxiproxy cannot tell: it counts only closed connections, and our probes too. */
+  get usedServers(): ReadonlySet<string> {
+    this.#history.watch.look();
+    return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
+  }
+
+  /** Lets the tap watch these locks too, on servers that do not report every key. */
+  async watchKeys(keys: readonly string[]): Promise<void> {
+    await this.#testbed?.tap.watchKeys(keys);
+  }
+
+  /** Resolves when the record has every change so far. */
+  async catchUp(): Promise<void> {
+    await this.#testbed?.tap.catchUp();
+    this.#history.watch.look();
+  }
+
+  /** The keys and commands that were refused to a confined lock. */
+  async refusedAccess(): Promise<readonly string[]> {
+    return (await this.#inspector?.refusedAccess()) ?? [];
+  }
+
+  /** Starts the servers, and after `beforeCopy` the first copy, which waits for `contenders.go()`. */
+  async prepare(source: Source, on: TopologyKind, workload: Workload, beforeCopy?: () => Promise<void>): Promise<void> {
+    const { compose, deployment, signal, environment, contract, pool, confinedOn, servers: independent = confinedOn } = this.#options;
+    this.#on = on;
+    const isConfined = confinedOn !== undefined;
+    const { lockName } = this;
+    const requirements = {
+      topologies: [serversToPlan(on)],
+      apart: [],
+      outages: false,
+      ...(independent !== undefined && { servers: { independent } }),
+    };
+    this.doing('servers starting');
+    const testbed = await Testbed.open({
+      runtime: this.#runtime,
+      servers: withUsersServers(planCluster(compose, requirements), deployment),
+      contenders: [FIRST_COPY],
+      tap: {
+        contenders: [FIRST_COPY, SECOND_COPY],
+        keys: { exact: [lockName], patterns: ['*'], isPreflight: true },
+        onFailure: (error) => {
+          this.#tapFailure = error;
+        },
+      },
+      program: { source, on, environment, lockName },
+      history: this.#history,
+      origin: this.#origin,
+      signal,
+      environment: contenderEnvironment(deployment),
+      pool,
+      doing: (text) => this.doing(text),
+      logs: this.#folder,
+      clockSteps: false,
+      mayEnd: (wasAcquiring) => this.#restartsPrograms || (wasAcquiring && this.#wasAcquired),
+    });
+    this.#testbed = testbed;
+    const { cluster } = testbed;
+    await Promise.all(cluster.links.filter(({ to, ofContenders }) => ofContenders && this.blocked.has(to)).map((link) => link.disable()));
+    this.#inspector = new ServerInspector(cluster, isConfined ? lockName : undefined);
+    await this.#inspector.start();
+    const confinedServersFor = (name: string): LockServers => {
+      const servers = cluster.serversFor(name);
+      return { ...servers, nodes: servers.nodes.map((node) => ({ ...node, address: { ...node.address, ...CONFINED } })) };
+    };
+    await beforeCopy?.();
+    const isLoaded = source.kind === 'program' && source.service?.load?.includes(LISTEN);
+    this.doing(`waiting for its first copy to ${isLoaded ? `listen on ${LISTEN}` : 'start'}`);
+    const assigned = testbed.assign({
+      seed: 'preflight',
+      lock: '',
+      lockOptions: {},
+      resource: RESOURCE,
+      key: lockName,
+      // A read-write lock shows itself when its first copy reads.
+      workload: { ...workload, ...(contract && { contract }), roles: { [FIRST_COPY]: { shared: true } } },
+      waiting: [SECOND_COPY],
+      ttlOf: (name) => (name === SECOND_COPY ? this.#ttlOfSecondCopy : undefined),
+      customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
+      ...(isConfined && { serversFor: confinedServersFor }),
+    });
+    await assigned.catch((error: unknown) => Promise.reject(this.explained(error)));
+  }
+
+  /** Adds a hint to the crash of a program that has reached no server. */
+  explained(error: unknown): unknown {
+    return this.usedServers.size > 0 || this.blocked.size > 0 ? error : withAddressHint(error, this.#on);
+  }
+
+  /** During `work`, a program that ends is started again. */
+  restartingPrograms<T>(work: () => Promise<T>): Promise<T> {
+    this.#restartsPrograms = true;
+    return work().finally(() => {
+      this.#restartsPrograms = false;
+    });
+  }
+
+  /** `ttl`: the lease that it asks for. Default: that of the first copy. */
+  startSecondCopy(ttl?: Millis): void {
+    this.#ttlOfSecondCopy = ttl;
+    this.#wasAcquired = true;
+    void this.contenders.restart(SECOND_COPY);
+  }
+
+  /** Starts a copy of a service, with its load. */
+  async startCopy(copy: string): Promise<void> {
+    await this.contenders.gate(copy, 'acquire', 'open');
+    if (!this.contenders.alive.includes(copy)) void this.contenders.restart(copy);
+  }
+
+  get origin(): Origin {
+    return this.#origin;
+  }
+
+  get history(): LiveHistory {
+    return this.#history;
+  }
+
+  /** The file with the output of the first copy, if it is a service. */
+  get serviceOutput(): string {
+    return join(this.#folder, serviceOutputOf(FIRST_COPY));
+  }
+
+  /** By the clock of the events. */
+  get now(): Nanos {
+    return clockFrom(this.#origin).now();
+  }
+
+  /** In Unix milliseconds. */
+  get wall(): Millis {
+    return clockFrom(this.#origin).wall();
+  }
+
+  doing(text: string): void {
+    this.#options.doing(`preflight, ${text}`);
+  }
+
+  /** Waits, unless the command is interrupted. A wait that may be long says `what` it is for. */
+  rest(duration: Millis, what?: string): Promise<void> {
+    if (what !== undefined) this.doing(`waiting for ${what}`);
+    return pause(duration, this.#options.signal);
+  }
+
+  /** `next` only sees events after the latest mark. */
+  mark(): void {
+    this.#history.watch.mark();
+  }
+
+  /**
+   * The first matching event since the mark, or undefined if there is none within the limit.
+   * @param what follows "waiting for"
+   * @throws InfrastructureError if a program has ended by itself
+   */
+  async next(what: string, matches: (event: HistoryEvent) => boolean, limit: Millis): Promise<HistoryEvent | undefined> {
+    this.doing(`waiting for ${what}`);
+    const done = new AbortController();
+    const signal = AbortSignal.any([this.#options.signal, done.signal]);
+    const event = this.#history.watch.next(matches, limit, signal);
+    event.catch(() => {});
+    try {
+      return await Promise.race([event, this.#failure(signal)]);
+    } catch (error) {
+      if (error instanceof TooLateError) return undefined;
+      throw this.explained(error);
+    } finally {
+      done.abort();
+    }
+  }
+
+  /** Like `next`, and waits for as long as the copy prints or works. `check` is called about once a second. */
+  async nextWhileActive(
+    what: string,
+    copy: string,
+    matches: (event: HistoryEvent) => boolean,
+    check = async () => {},
+  ): Promise<HistoryEvent | undefined> {
+    const interval = IDLE_LIMIT / 10;
+    // A scheduled job sleeps until its next period.
+    const { length = 0 } = this.#options.contract?.oncePer ?? {};
+    const idleLimit = IDLE_LIMIT + (length > LONGEST_AWAITED_PERIOD ? 0 : length);
+    let [activity, idle] = [this.#activityOf(copy), 0];
+    for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {
+      const event = await this.next(what, matches, interval);
+      if (event) return event;
+      await check();
+      const activityNow = this.#activityOf(copy);
+      idle = activityNow - activity > WORKING_SHARE * interval ? 0 : idle + interval;
+      activity = activityNow;
+    }
+    return undefined;
+  }
+
+  async #failure(signal: AbortSignal): Promise<never> {
+    for (;;) {
+      if (this.#tapFailure) throw this.#tapFailure;
+      const [failure] = this.contenders.failures;
+      if (failure !== undefined)
+        throw new CrashError(
+          failure.replace(`${FIRST_COPY}: `, '').replace(`${SECOND_COPY}: `, 'second copy: '),
+          this.contenders.lastLines,
+        );
+      await pause(FAILURE_INTERVAL, signal);
+    }
+  }
+
+  /** The last line that the copy's program has printed, if any. */
+  lastLineOf(copy: string): string | undefined {
+    return this.linesOf(copy).at(-1) || undefined;
+  }
+
+  linesOf(copy: string): string[] {
+    return readFileSync(this.#logOf(copy), 'utf8').trimEnd().split('\n');
+  }
+
+  /** A line of the program's work log that could not be read. */
+  get unreadableWorkLine(): string | undefined {
+    return this.#history.unreadableLine;
+  }
+
+  /** Grows while the copy's program prints or works. */
+  #activityOf(copy: string): number {
+    return statSync(this.#logOf(copy)).size + this.contenders.cpu(copy);
+  }
+
+  #logOf(copy: string): string {
+    return join(this.#folder, `${copy}.log`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#inspector?.[Symbol.asyncDispose]();
+    await this.#testbed?.[Symbol.asyncDispose]();
+    await this.#runtime[Symbol.asyncDispose]();
+    this.#history[Symbol.dispose]();
+    // A command that has called its work address and ended has not crashed: it gets the preflight of an application.
+    const hasCrashed = this.#testbed?.contenders.failures.length && !this.hasCalls && !this.#options.signal.aborted;
+    try {
+      if (hasCrashed && !this.#hasKeptLogs) this.#options.say(`Your program's output is in ${this.keepLogs()}.`);
+    } finally {
+      rmSync(this.#folder, { recursive: true, force: true });
+    }
+  }
+}

@@ -1,0 +1,134 @@
+/** A second copy asks for the lock while the first one holds it, without faults: is it refused, and does it ask for the same lock? */
+
+import { type Contract, hasOneHolder } from '../../../model/contract.ts';
+import type { LockTraits } from '../../../model/custom-lock.ts';
+import { pause } from '../../../model/deadline.ts';
+import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
+import { list } from '../../../model/phrases.ts';
+import type { Millis } from '../../../model/time.ts';
+import { handTo, release } from './lease-experiments.ts';
+import { valueIn } from './observed-keys.ts';
+import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
+import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
+
+const HOLD_LIMIT: Millis = 120_000;
+/** A lock that does not exclude the second copy grants within this time, and twice the time that the first copy took. */
+const GRANT_MARGIN: Millis = 300;
+const GRANT_LIMIT: Millis = 10_000;
+const QUEUE_INTERVAL: Millis = 20;
+
+export const isRefusedAcquire = (event: HistoryEvent): boolean => event.type === 'fail' && event.f === 'acquire' && !event.waits;
+
+/** Waits until the second copy asks for the lock, and checks that it is the same one. Its gate is closed, so it does not get it yet. */
+export const checkSecondCopyAsks = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
+  const isAtGate = (event: HistoryEvent): boolean => event.writer === SECOND_COPY && event.type === 'gate' && event.gate === 'acquire';
+  if (!(await bed.nextWhileActive('its second copy to print `try`', SECOND_COPY, isAtGate)))
+    throw new InfrastructureError(`${name}: the first copy printed \`try ${word}\`, but the second one did not`, {
+      hint: `Its last line: ${bed.lastLineOf(SECOND_COPY) ?? 'none'}. Can two copies run at the same time?`,
+    });
+  const secondWord = (await bed.contenders.traits(SECOND_COPY)).word;
+  if (secondWord !== word)
+    throw new UsageError(
+      `${name}: ${FIRST_COPY} calls its lock ${word}, but ${SECOND_COPY} calls it ${secondWord}, so they never compete`,
+      {
+        hint: 'Let all copies ask for the lock that LOCK_KEY names.',
+      },
+    );
+};
+
+export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permits: --permits 2.';
+
+type EntriesByNode = ReadonlyMap<string, LockEntries>;
+
+/** Both copies hold the lock. @throws UsageError if the servers know of both, as for a semaphore */
+const checkOneHolder = async (bed: PreflightBed, name: string, first: EntriesByNode): Promise<void> => {
+  const both = await bed.servers.entries();
+  await release(bed, FIRST_COPY);
+  const second = await bed.servers.entries();
+  await release(bed, SECOND_COPY);
+  const nobody = await bed.servers.entries();
+  for (const [node, entries] of both) {
+    const entriesIn = (snapshot: EntriesByNode): LockEntries => snapshot.get(node) ?? new Map();
+    const shared = entriesOfHolders({ first: entriesIn(first), both: entries, second: entriesIn(second), nobody: entriesIn(nobody) });
+    if (shared.length === 0) continue;
+    const isCount = shared.length === 1;
+    throw new UsageError(
+      `${name} let two copies hold the lock at once, and ${node} ${isCount ? 'counts them' : 'has an entry for each'} ` +
+        `(${list(shared.map(shorten))}), as for a semaphore or a read lock`,
+      {
+        hint: `${SEMAPHORE_QUESTION}${
+          isCount ? '' : " Or do the copies give their lock different names, as Python's hash() does in each process?"
+        }`,
+      },
+    );
+  }
+};
+
+const LONGEST_NAME = 32;
+const shorten = (entry: string): string => (entry.length > LONGEST_NAME ? `${entry.slice(0, LONGEST_NAME)}…` : entry);
+
+interface Competition {
+  /** How long the first copy took to get the lock. */
+  readonly acquireTime: Millis;
+  readonly key: string;
+  /** The second copy gets the lock after the first one, so that its value is seen. */
+  readonly handOver: boolean;
+  /** How long the second copy may wait before it gives up. */
+  readonly patience: Millis;
+  readonly contract: Contract;
+  readonly say: (line: string) => void;
+}
+
+export interface SecondCopyTraits extends Pick<LockTraits, 'givesUp' | 'queues'> {
+  /** The key's value while the second copy held the lock, after a hand-over. */
+  readonly value?: string | undefined;
+}
+
+/** Whether the second copy gets an entry on a server while it waits, as in a queue. */
+const joinsQueue = async (bed: PreflightBed, before: EntriesByNode, signal: AbortSignal): Promise<boolean> => {
+  while (!signal.aborted) {
+    const now = await bed.servers.entries();
+    if ([...now].some(([node, entries]) => [...entries.keys()].some((entry) => !before.get(node)?.has(entry)))) return true;
+    await pause(QUEUE_INTERVAL, signal).catch(() => {});
+  }
+  return false;
+};
+
+/** Lets the second copy ask for the lock while the first one holds it. */
+export const competeForLock = async (
+  bed: PreflightBed,
+  name: string,
+  { acquireTime, key, handOver, patience, contract, say }: Competition,
+): Promise<SecondCopyTraits> => {
+  const { contenders } = bed;
+  const first = await bed.servers.entries();
+  bed.mark();
+  await contenders.gate(SECOND_COPY, 'exit', 'closed', HOLD_LIMIT);
+  const answered = new AbortController();
+  const queued = joinsQueue(bed, first, answered.signal);
+  await contenders.gate(SECOND_COPY, 'acquire', 'open');
+  const answer = await bed
+    .next(
+      'its second copy to be refused',
+      (event) => event.writer === SECOND_COPY && (event.type === 'enter' || isRefusedAcquire(event)),
+      Math.max(patience, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
+    )
+    .finally(() => answered.abort());
+  const queues = await queued;
+  if (answer?.type === 'enter') {
+    if (!hasOneHolder(contract)) return {};
+    await checkOneHolder(bed, name, first);
+    say(`${name} let two copies in at once without a fault. ${SEMAPHORE_QUESTION}`);
+    return {};
+  }
+  const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
+  if (!handOver) return traits;
+  if ((await handTo(bed, SECOND_COPY, HOLD_LIMIT)) === undefined)
+    throw new InfrastructureError(
+      `${name}: the second copy did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
+    );
+  const value = valueIn(await bed.servers.keys(), key);
+  await release(bed, SECOND_COPY);
+  return { ...traits, value };
+};

@@ -1,0 +1,144 @@
+/** Shows what a custom lock stores on the servers during its preflight. */
+import type { ObservedKey } from '../../../model/event.ts';
+import type { Cluster } from '../../../servers/cluster.ts';
+import { confineTo, refusedTo } from '../../../servers/kinds/redis/confined.ts';
+import { redisOf } from '../../../servers/kinds/redis/server.ts';
+import type { KeyEvent, KeyEvents, LockSession, Server, WaitTarget } from '../../../servers/server.ts';
+import type { LockEntries } from './shared-lock.ts';
+
+type StoredKey = Extract<ObservedKey, { readonly value: string }>;
+
+/** The state of each key on each server that has it. */
+export type Keys = ReadonlyMap<string, readonly StoredKey[]>;
+
+export type EventsByNode = ReadonlyMap<string, readonly KeyEvent[]>;
+
+/** Names of the servers that keep locks. */
+export interface ServersInUse {
+  readonly all: readonly string[];
+  readonly used: readonly string[];
+}
+
+export class ServerInspector implements AsyncDisposable {
+  readonly #cluster: Cluster;
+  readonly #keyEvents = new Map<string, KeyEvents>();
+  readonly #onlyKey: string | undefined;
+  #listing: 'keys' | 'records' = 'keys';
+  /** Waits before the lock was used. */
+  #earlierWaits = { replicas: 0, disk: 0 };
+
+  /** `onlyKey`: the only key that a confined lock may access. */
+  constructor(cluster: Cluster, onlyKey: string | undefined) {
+    this.#cluster = cluster;
+    this.#onlyKey = onlyKey;
+  }
+
+  /** Confines the lock, and records key events from now on. */
+  async start(): Promise<void> {
+    const { lockNodes } = this.#cluster;
+    const onlyKey = this.#onlyKey;
+    if (onlyKey !== undefined) await Promise.all(lockNodes.map((node) => confineTo(redisOf(node), onlyKey)));
+    for (const { name, server } of lockNodes) {
+      const events = await server.keyEvents?.();
+      if (events) this.#keyEvents.set(name, events);
+    }
+    this.#earlierWaits = { replicas: await this.#countWaits('replicas'), disk: await this.#countWaits('disk') };
+  }
+
+  /** Whether a lock may hide among ordinary data on these servers. */
+  get hasRecords(): boolean {
+    return this.#cluster.lockNodes.some(({ server }) => server.records);
+  }
+
+  /** From now on, `keys` lists the records in place of what looks like a lock. */
+  turnToRecords(): void {
+    this.#listing = 'records';
+  }
+
+  async keys(): Promise<Keys> {
+    const names = await this.#names(this.#listing);
+    const keys = new Map<string, readonly StoredKey[]>();
+    for (const key of names) {
+      const states = Object.values(await this.#cluster.observe(key));
+      keys.set(
+        key,
+        states.flatMap((state) => (state !== null && 'value' in state ? [state] : [])),
+      );
+    }
+    return keys;
+  }
+
+  /** The names of all that looks like a lock now, or else of the latest records. */
+  async possibleLocks(): Promise<string[]> {
+    const locks = await this.#names('keys');
+    return locks.length > 0 ? locks : this.#names('records');
+  }
+
+  async #names(listing: 'keys' | 'records'): Promise<string[]> {
+    return [...new Set((await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []))).flat())];
+  }
+
+  /** Everything that each server stores for locks. */
+  async entries(): Promise<ReadonlyMap<string, LockEntries>> {
+    const entries = this.#cluster.lockNodes.map(
+      async ({ name, server }) => [name, (await server.lockEntries?.()) ?? (await valuesByKey(server))] as const,
+    );
+    return new Map(await Promise.all(entries));
+  }
+
+  /** What has happened to keys, on each server that reports it. */
+  async keyEvents(): Promise<EventsByNode> {
+    return new Map(await Promise.all([...this.#keyEvents].map(async ([node, events]) => [node, await events.events()] as const)));
+  }
+
+  /** The servers that have had the lock's key, or any key if it is undefined. A server that reports no key events counts as used. */
+  async serversInUse(key: string | undefined): Promise<ServersInUse> {
+    const events = await this.keyEvents();
+    const isUsed = (node: string): boolean => events.get(node)?.some((event) => key === undefined || event.key === key) ?? true;
+    const all = this.#cluster.lockNodes.map(({ name }) => name);
+    return { all, used: all.filter(isUsed) };
+  }
+
+  /** The session that holds a key, where locks belong to sessions. Each server counts only the renewals that it was asked for. */
+  async session(key: string): Promise<LockSession | undefined> {
+    const replies = await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.session?.(key).catch(() => undefined)));
+    const sessions = replies.filter((session) => session !== undefined);
+    const renewals = sessions.flatMap((session) => session.renewals ?? []);
+    return sessions[0] && { ...sessions[0], ...(renewals.length > 0 && { renewals: sum(renewals) }) };
+  }
+
+  /** Whether the lock has made a server wait for its replicas, or for its disk. */
+  async hasWaitedFor(target: WaitTarget): Promise<boolean> {
+    return (await this.#countWaits(target)) > this.#earlierWaits[target];
+  }
+
+  async #countWaits(target: WaitTarget): Promise<number> {
+    return sum(await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.waits?.(target) ?? 0)));
+  }
+
+  /** The keys and commands that were refused to a confined lock. */
+  async refusedAccess(): Promise<readonly string[]> {
+    if (this.#onlyKey === undefined) return [];
+    const refused = await Promise.all(this.#cluster.lockNodes.map((node) => refusedTo(redisOf(node))));
+    return [...new Set(refused.flat())];
+  }
+
+  /** The server among these connections that was reached directly, past its link. No fault on the link would affect such a connection. */
+  reachedDirectly(connections: ReadonlySet<string> | undefined): string | undefined {
+    return this.#cluster.lockNodes.find(({ name }) => this.#cluster.directAddresses(name).some((address) => connections?.has(address)))
+      ?.name;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const events of this.#keyEvents.values()) await events[Symbol.asyncDispose]();
+  }
+}
+
+const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
+
+/** For servers on which each key has one holder. */
+const valuesByKey = async (server: Server): Promise<LockEntries> => {
+  const keys = (await server.keys?.()) ?? [];
+  const states = await Promise.all(keys.map(async (key) => [key, await server.observe(key)] as const));
+  return new Map(states.flatMap(([key, state]) => (state !== null && 'value' in state ? [[key, state.value] as const] : [])));
+};

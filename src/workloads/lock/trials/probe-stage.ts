@@ -1,0 +1,31 @@
+/** What the probes need of a trial. */
+
+import type { Turns } from '../../../history/turns.ts';
+import { pause } from '../../../model/deadline.ts';
+import type { Clock, Millis } from '../../../model/time.ts';
+import { type RoundKind, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
+import type { ContenderControl } from '../../../testbed/contender-control.ts';
+import type { TrialStage } from './moves.ts';
+
+export interface ProbeStage extends TrialStage {
+  readonly clock: Clock;
+  readonly contenders: ContenderControl;
+  readonly turns: Turns;
+  /** Tells the judge that a round begins. */
+  readonly begin: (round: RoundKind) => void;
+  /** Resolves to a function that starts the contender again. */
+  readonly kill: (contender: string) => Promise<() => Promise<unknown>>;
+}
+
+/** The victim takes the lock. In the phase `waiting`, the rival first keeps it out for `wait`. @throws StuckError */
+export const enterAfter = async (wait: Millis, trial: Trial, { cast, aftermath, signal }: ProbeStage): Promise<void> => {
+  const [victim, rival] = [victimOf(trial), rivalOf(trial)];
+  if (trial.phase === 'waiting') {
+    await aftermath.take(rival);
+    await cast.ask(victim);
+    await pause(aftermath.stay(wait), signal);
+    await cast.leave(rival);
+    await cast.until(() => cast.is(rival, 'idle'), aftermath.patience);
+  }
+  await aftermath.take(victim);
+};
